@@ -3,7 +3,6 @@
  * recommends none.
  */
 
-import { formatList } from '../../base/text/format-list.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/script.js';
 import { message } from '../../messages/message.js';
@@ -17,16 +16,16 @@ import {
   findRespondingMembers,
   findVoters,
   memberLabel,
+  namesOf,
   quorumSize,
 } from '../../triage/evidence/cluster/responding-members.js';
 import { describeData, findDownMember } from '../../triage/evidence/host/down-member.js';
-import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
+import { findHostEtcd, findMemberOnHost, isManagedCluster } from '../../triage/evidence/host/own-member.js';
 import { judgeData } from '../../triage/single-rules.js';
 import type { RecoveryGuide } from './outline.js';
 import {
   beforeChoice,
   describeStop,
-  findManagingDistribution,
   listJoinSteps,
   listRemovalSteps,
   type SideMembers,
@@ -36,8 +35,6 @@ import {
 export type KeyCounts = ReadonlyMap<bigint, number>;
 
 type Members = readonly MemberEvidence[];
-
-const nameMembers = (members: Members): string => formatList(members.map(memberLabel));
 
 /** Returns this host's member if it is stopped, and has later revisions than the cluster. */
 function findMemberAhead(evidence: ClusterEvidence) {
@@ -95,7 +92,7 @@ export function describeDifferentData(
       const kept = evidence.members.filter(({ id = 0n }) => ids.includes(id));
       const others = evidence.members.filter((member) => !kept.includes(member));
       return {
-        title: `Keep the data of ${nameMembers(kept)}; give up the data of ${nameMembers(others)}`,
+        title: `Keep the data of ${namesOf(kept)}; give up the data of ${namesOf(others)}`,
         steps: [save, ...listKeepSteps(kept, evidence), ...disarm, check],
       };
     }),
@@ -152,7 +149,7 @@ function listKeepSteps(kept: Members, evidence: ClusterEvidence): readonly Proce
   return [
     ...(hasQuorum
       ? [...present.map(stop), ...listRemovalSteps(side, evidence, present[0]?.peerUrls[0])]
-      : [...[...staying, ...leaving].map(stop), describeRescue(nameMembers(staying), evidence)]),
+      : [...[...staying, ...leaving].map(stop), describeRescue(namesOf(staying), evidence)]),
     ...listJoinSteps(side, [buildSide(present, [], evidence)], evidence),
   ];
 }
@@ -171,15 +168,14 @@ const isPresent = (member: MemberEvidence, evidence: ClusterEvidence): boolean =
   member.status.known || member === findMemberOnHost(evidence);
 
 function describeRescue(name: string, evidence: ClusterEvidence): ProcedureStep {
-  const distribution = findManagingDistribution(evidence);
+  const distribution = findHostEtcd(evidence)?.installation.kind;
   return {
     text: `On the host of ${name}: make it a new cluster of one`,
-    lines:
-      distribution === undefined
-        ? [
-            onOtherHost('rescue'),
-            comment(`Start only ${name}, as it says. Then continue with the steps below.`),
-          ]
-        : [comment(`Reset the cluster to this member as the manual of ${distribution} says.`)],
+    lines: isManagedCluster(evidence)
+      ? [comment(`Reset the cluster to this member as the manual of ${distribution} says.`)]
+      : [
+          onOtherHost('rescue'),
+          comment(`Start only ${name}, as it says. Then continue with the steps below.`),
+        ],
   };
 }

@@ -15,8 +15,8 @@ export function hasForeignMember(evidence: ClusterEvidence): boolean {
   if (local?.etcd === undefined || findHostEtcd(evidence) !== undefined) {
     return false;
   }
-  const peers = [...parseInitialCluster(local?.etcd).values()].flat().filter((url) => !isLoopbackUrl(url));
-  const hasItsData = clusterId !== undefined && findValue(local?.stored)?.clusterId === clusterId;
+  const peers = [...parseInitialCluster(local.etcd).values()].flat().filter((url) => !isLoopbackUrl(url));
+  const hasItsData = clusterId !== undefined && findValue(local.stored)?.clusterId === clusterId;
   return !hasItsData && !members.some(({ peerUrls }) => sharesUrl(peerUrls, peers));
 }
 

@@ -1,6 +1,5 @@
 /** The guide for a cluster that has lost its quorum. It says what is left and what to type, and changes nothing. */
 
-import { formatList } from '../../base/text/format-list.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { capitalize } from '../../base/text/sentence.js';
 import { listStopCommands } from '../../etcd/distributions/printed-steps.js';
@@ -262,13 +261,13 @@ function findClusterWithoutHost(evidence: ClusterEvidence): readonly string[] | 
   const local = findLocal(evidence);
   if (
     local?.etcd === undefined ||
-    local?.stored?.known !== true ||
+    local.stored?.known !== true ||
     hasForeignMember(evidence) ||
     distributionOf(local.etcd.installation).isManaged
   ) {
     return undefined;
   }
-  const stored = local?.stored.value;
+  const stored = local.stored.value;
   const isListed = stored?.clusterId === clusterId && members.some(({ id }) => id === stored?.memberId);
   const isKnown = stored === undefined || stored.clusterId !== undefined;
   if (membership.known && !isListed && isKnown && (evidence.quorumRead.known || evidence.isUndecided)) {
@@ -282,14 +281,12 @@ function findClusterWithoutHost(evidence: ClusterEvidence): readonly string[] | 
 
 /** Returns the members of a quorum that can give this host's damaged member their data. */
 function findClusterForDamaged(evidence: ClusterEvidence): readonly string[] | undefined {
-  const down = findDownMember(evidence);
-  return evidence.quorumRead.known &&
-    down !== undefined &&
-    isDamaged(down) &&
-    !distributionOf(down.etcd.installation).isManaged
+  return evidence.quorumRead.known && isDamaged(findDownMember(evidence)) && !isManagedCluster(evidence)
     ? findRespondingMembers(evidence).map(({ member }) => member.name)
     : undefined;
 }
+
+type QuorumDoubt = Pick<RecoveryGuide, 'title' | 'first' | 'restore'>;
 
 const wait = 'Do not recover anything yet.';
 
@@ -301,7 +298,7 @@ function explainPossibleQuorum(
   evidence: ClusterEvidence,
   best: RespondingMember | undefined,
   counts: string,
-): Pick<RecoveryGuide, 'title' | 'first' | 'restore'> | undefined {
+): QuorumDoubt | undefined {
   if (evidence.isUndecided || evidence.otherClusters.length > 0) {
     return {
       title: 'some members run another cluster than the others',
@@ -360,7 +357,7 @@ function explainPossibleQuorum(
   const { spare } = measureMargin(evidence);
   if (unprobed.length > 0 && spare + unprobed.length >= 0) {
     return {
-      title: `${formatList(unprobed.map(memberLabel))} could not be probed, and may have a quorum`,
+      title: `${namesOf(unprobed)} could not be probed, and may have a quorum`,
       first: [
         message`${wait} Run ${onExamined('triage')} to see why. On their hosts, ${onOtherHost('triage')} shows their health.`,
       ],
@@ -379,10 +376,7 @@ function explainPossibleQuorum(
   return areMembersKnown ? undefined : describeUnknownMembers(evidence);
 }
 
-function describeBrokenPath(
-  evidence: ClusterEvidence,
-  path: Verdict,
-): Pick<RecoveryGuide, 'title' | 'first' | 'restore'> {
+function describeBrokenPath(evidence: ClusterEvidence, path: Verdict): QuorumDoubt {
   // Names and routes can disappear together with the hosts.
   const mayBeLost = path.code === 'peer-name-unresolved' || path.code === 'peer-without-route';
   const lastResort = isManagedCluster(evidence)
@@ -404,9 +398,7 @@ function describeBrokenPath(
   };
 }
 
-function describeUnknownMembers(
-  evidence: ClusterEvidence,
-): Pick<RecoveryGuide, 'title' | 'first' | 'restore'> {
+function describeUnknownMembers(evidence: ClusterEvidence): QuorumDoubt {
   const unreadable = findFailure(findLocal(evidence)?.stored);
   const backup = isManagedCluster(evidence)
     ? 'restore the cluster with the steps below'
@@ -478,7 +470,6 @@ function describeFirstSteps(evidence: ClusterEvidence): readonly Text[] {
       !isUnstarted(member) &&
       member !== explained,
   );
-  const names = formatList(silent.map(memberLabel));
   const startAdded = findVoters(evidence).some(isUnstarted)
     ? [
         placeSettings(
@@ -491,7 +482,7 @@ function describeFirstSteps(evidence: ClusterEvidence): readonly Text[] {
     silent.length === 0
       ? startAdded
       : [
-          message`If ${names} can be started on the old data, do that: nothing is lost then. To see why a member is down: ${commandsOf(evidence).log}`,
+          message`If ${namesOf(silent)} can be started on the old data, do that: nothing is lost then. To see why a member is down: ${commandsOf(evidence).log}`,
         ];
   return evidence.members.length === 1
     ? start

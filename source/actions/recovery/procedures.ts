@@ -44,8 +44,8 @@ import { describeRejoining, runWhileStopped } from './steps.js';
 
 /** False when this host's member is known to have no data. */
 function mayHaveData(evidence: ClusterEvidence): boolean {
-  const local = findLocal(evidence);
-  return local?.stored?.known !== true || local?.stored.value !== undefined;
+  const stored = findLocal(evidence)?.stored;
+  return stored?.known !== true || stored.value !== undefined;
 }
 
 /** @param best the member with the newest data among the responding members */

@@ -5,7 +5,6 @@ import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { listStopCommands } from '../../etcd/distributions/printed-steps.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/script.js';
-import { distributionOf } from '../../etcd/distributions/registry.js';
 import { comment } from '../../messages/script.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import { nameSnapshot, saveSideCommand } from '../../triage/advise.js';
@@ -158,9 +157,3 @@ const describeManagedJoin = (
   text: `On the host of ${listNames(kept)[0]}: add ${safeText(name)}${condition}. This shows what to do on its host, and waits for it`,
   lines: [onOtherHost('member', 'add', name || 'NAME', peerUrl || 'PEER_URL', '--wait')],
 });
-
-/** Returns the name of the distribution that manages etcd's members itself, if there is one. */
-export function findManagingDistribution(evidence: ClusterEvidence): string | undefined {
-  const installation = findHostEtcd(evidence)?.installation;
-  return installation !== undefined && distributionOf(installation).isManaged ? installation.kind : undefined;
-}

@@ -18,7 +18,7 @@ import { explainGaps } from './gaps.js';
 import { type Journal, nameRepairDirectory, readJournal } from './journal.js';
 import { canDropJournal, type Judgement, judgeJournal, orderPlans } from './judge-journal.js';
 import { explainMissingInput } from './missing-input.js';
-import type { Remedy, RemedyContext, RepairContext } from './remedy.js';
+import { type Remedy, type RemedyContext, type RepairContext, refuse } from './remedy.js';
 import { describeDiagnosedHost } from './repair-plan.js';
 import { needsChoices } from './resume.js';
 
@@ -112,8 +112,7 @@ async function advisePlan(
   for (const kind of orderPlans(judgement, context)) {
     if (kind === 'resumed' && remaining.length === 0) {
       const text = 'Here: check the result, and end the repair';
-      const options = [{ text, commands: [onExamined('repair')] }];
-      return { finding: unfinished, reason: 'the unfinished repair needs no further step', options };
+      return { finding: unfinished, ...refuse('the unfinished repair needs no further step', text) };
     }
     if (kind === 'resumed') {
       const rest = { title: `Continue the repair: ${journal.remedy.title}`, steps: remaining };
@@ -147,11 +146,7 @@ function adviseWithoutPlan(
   const text = canDropJournal(context)
     ? 'Here: drop it. This changes neither etcd nor its data'
     : 'Here: see the problem that is left, and its steps';
-  return {
-    finding,
-    reason: describeJudgement(judgement),
-    options: [{ text, commands: [onExamined('repair')] }],
-  };
+  return { finding, ...refuse(describeJudgement(judgement), text) };
 }
 
 async function adviseRemedy(context: RepairContext, nowMs: number): Promise<RepairAdvice | undefined> {

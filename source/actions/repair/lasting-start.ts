@@ -19,16 +19,11 @@ const startVerbs = ['start', 'restart', 'try-restart'];
 
 /** A unit counts as a program of its name. */
 export const listStartedUnits = (steps: readonly RemedyStep[]): readonly string[] =>
-  steps.flatMap(
-    ({
-      command: {
-        words: [program, verb = '', ...rest],
-      },
-    }) =>
-      program === 'systemctl' && startVerbs.includes(verb)
-        ? rest.filter((word) => !word.startsWith('-'))
-        : [],
-  );
+  steps.flatMap(({ command }) => {
+    const [program, verb = '', ...rest] = command.words;
+    const isStart = program === 'systemctl' && startVerbs.includes(verb);
+    return isStart ? rest.filter((word) => !word.startsWith('-')) : [];
+  });
 
 /** Lists the programs that the steps may start, directly or through the kubelet. */
 export function listStartedPrograms(steps: readonly RemedyStep[]): readonly string[] {

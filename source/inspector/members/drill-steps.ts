@@ -11,6 +11,7 @@ import {
   findLeader,
   findRespondingLeader,
   findRespondingMembers,
+  listStatuses,
   quorumSize,
 } from '../../triage/evidence/cluster/responding-members.js';
 import { type DrillId, drillMembersMin } from './drills.js';
@@ -51,7 +52,7 @@ function nameLeader(evidence: ClusterEvidence, members: readonly OwnMember[]): s
 }
 
 const readTerm = (evidence: ClusterEvidence): number =>
-  Math.max(0, ...findRespondingMembers(evidence).map(({ status }) => status.term));
+  Math.max(0, ...listStatuses(evidence).map(({ term }) => term));
 
 const listMissing = (members: readonly OwnMember[]): readonly string[] =>
   members.filter(({ state }) => state !== 'running').map(({ name }) => name);
@@ -143,7 +144,7 @@ function killMost(evidence: ClusterEvidence, members: readonly OwnMember[]): Dri
   const names = formatList(victims);
   const areGone = (now: ClusterEvidence): boolean => victims.every((name) => isSilent(now, name));
   const hasNoLeader = (now: ClusterEvidence): boolean =>
-    areGone(now) && findLeader(findRespondingMembers(now).map(({ status }) => status)) === undefined;
+    areGone(now) && findLeader(listStatuses(now)) === undefined;
   return {
     text: `${quorum} of ${members.length} members are a quorum, and every write needs one. ${names} are killed.`,
     action: `kill ${names}`,

@@ -12,10 +12,10 @@ import type {
 } from '../../triage/evidence/cluster/evidence.js';
 import {
   findLeader,
-  findRespondingMembers,
   isInconclusive,
   isRunning,
   labelOf,
+  listStatuses,
 } from '../../triage/evidence/cluster/responding-members.js';
 import { findLocal, hasFailedStart } from '../../triage/evidence/host/own-member.js';
 import { nameStore } from '../../triage/evidence/sql-store/store.js';
@@ -258,7 +258,7 @@ export function findReplacingCluster({
   if (foreign === undefined || evidence === undefined) {
     return undefined;
   }
-  const hasLeader = findRespondingMembers(evidence).some(({ status }) => status.leader !== undefined);
+  const hasLeader = listStatuses(evidence).some(({ leader }) => leader !== undefined);
   return foreign.isAlone || !hasLeader ? foreign : undefined;
 }
 
@@ -326,7 +326,7 @@ function judgeEvidence(
 }
 
 function applyProbe(state: MembersState, evidence: ClusterEvidence, nowMs: number): MembersStep {
-  const isSilent = findRespondingMembers(evidence).length === 0 && !isShutOut(evidence);
+  const isSilent = listStatuses(evidence).length === 0 && !isShutOut(evidence);
   const failedProbes = isSilent ? state.failedProbes + 1 : 0;
   const asked = state.nextProbeMs === 0;
   const lastChangeMs = isUnchanged(evidence, state.evidence) ? state.lastChangeMs : nowMs;
@@ -495,7 +495,7 @@ export const summarizeMembers = cacheLast(({ evidence, findings, foreign }: Memb
   if (findReplacingCluster({ foreign, evidence }) !== undefined) {
     return { ...unknownCluster, health: 'critical', reason: 'another cluster responds' };
   }
-  const statuses = findRespondingMembers(evidence).map(({ status }) => status);
+  const statuses = listStatuses(evidence);
   const leader = findLeader(statuses);
   const health = worstSeverity(findings);
   const shutOut = isShutOut(evidence);

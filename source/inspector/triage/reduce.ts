@@ -46,7 +46,7 @@ export interface TriageState extends Judgements {
   readonly comparison: Comparison;
 }
 
-export type Comparison =
+type Comparison =
   | { readonly kind: 'none' }
   | { readonly kind: 'offered' }
   /** `at` names the member that is hashing its data. */
@@ -194,7 +194,6 @@ export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (sta
     case 'file-changed':
       return step({ ...state, salvage: salvageOf(event.file) });
     case 'history-reset':
-      return step(state);
     case 'connection-changed':
     case 'moment-chosen':
       return step(state);
@@ -320,7 +319,7 @@ export const isOpen = (state: TriageState, item: TriageItem): boolean =>
 
 /** Moves the cursor. Back on the headline, it follows the headline again. */
 function moveCursorTo(state: TriageState, wanted: number): TriageState {
-  const cursor = clampCursor(state, wanted);
+  const cursor = clampIndex(wanted, listItems(state).length);
   return { ...state, cursor, gone: undefined, isCursorMoved: cursor > 0, scrolled: 0 };
 }
 
@@ -380,13 +379,13 @@ function keepView(state: TriageState, judged: TriageState): TriageState {
   return { ...next, ...place, scrolled: place.gone === undefined ? next.scrolled : 0 };
 }
 
-const findItemIndex = (state: TriageState, key: string): number =>
-  listItems(state).findIndex((item) => itemKey(state, item) === key);
+const findItem = (state: TriageState, key: string): TriageItem | undefined =>
+  listItems(state).find((item) => itemKey(state, item) === key);
 
 /** A finding is shown as at first when it returns, gets worse, becomes the headline, or changes its role. */
 function keepToggled(state: TriageState, next: TriageState): ReadonlySet<string> {
   const isKept = (key: string): boolean => {
-    const [before, now] = [state, next].map((each) => listItems(each)[findItemIndex(each, key)]);
+    const [before, now] = [state, next].map((each) => findItem(each, key));
     if (typeof before !== 'object' || typeof now !== 'object') {
       return key === 'passed';
     }
@@ -397,10 +396,6 @@ function keepToggled(state: TriageState, next: TriageState): ReadonlySet<string>
     );
   };
   return new Set([...state.toggled].filter(isKept));
-}
-
-function clampCursor(state: TriageState, cursor: number): number {
-  return clampIndex(cursor, listItems(state).length);
 }
 
 function toggleSelected(state: TriageState): ReadonlySet<string> {

@@ -10,6 +10,7 @@ import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import {
+  controlPlane,
   restartKubeletCommand,
   restartPods,
   waitWithKubelet,
@@ -83,10 +84,7 @@ export const findAddressRemedy: FindRemedy = async (finding, context) => {
   const title = `Move ${safeText(etcd?.name ?? 'this master')} from ${formatList([...own.keys()])} to ${formatList([...own.values()])}`;
   const moved =
     etcd === undefined
-      ? {
-          title,
-          steps: [...edits, ...restartPods(['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'])],
-        }
+      ? { title, steps: [...edits, ...restartPods(controlPlane)] }
       : hasChosen
         ? await replaceData(title, etcd, own, edits, context)
         : await keepData(title, etcd, own, edits, context);

@@ -70,11 +70,11 @@ export const findServiceRemedy: FindRemedy = async (finding, context) => {
   ) {
     return planStart(context, down, listCorrectionSteps(causes, down.etcd));
   }
-  const steps = finding.link === 'host' ? listCorrectionSteps(causes.filter(isOfService)) : [];
-  if (steps.length === 0) {
+  const start = finding.link === 'host' ? planServiceStart(causes) : undefined;
+  if (start === undefined) {
     return undefined;
   }
-  const title = describeSteps(steps);
+  const { title, steps } = start;
   if (
     down === undefined ||
     down.isRunning ||

@@ -1,5 +1,9 @@
 import type { MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
-import { findLeader, memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
+import {
+  findLeader,
+  listStatuses,
+  memberLabel,
+} from '../../../triage/evidence/cluster/responding-members.js';
 import { describeNoMembers } from '../../../triage/evidence/sql-store/store.js';
 import type { Binding } from '../../keymap/binding.js';
 import type { MemberAction } from '../../state/intent.js';
@@ -12,14 +16,13 @@ type Explain = (member: MemberEvidence, state: MembersState) => string | undefin
 function createBinding(
   change: MemberAction,
   key: string,
-  action: string,
   description: string,
-  explain: Explain,
+  explain?: Explain,
   hint?: string,
 ): Binding<MembersState, MembersEvent> {
   return {
     keys: [key],
-    action: `members.${action}`,
+    action: `members.${change}`,
     changes: 'cluster',
     ...(change === 'add' && { target: 'none' }),
     description: `${description}; shows a plan first`,
@@ -35,14 +38,12 @@ function createBinding(
 export const explainNoMembers = ({ evidence }: MembersState): string | undefined =>
   evidence?.sqlStore && `${describeNoMembers(evidence.sqlStore)}.`;
 
-function explainSelected(state: MembersState, explain: Explain): string | undefined {
+function explainSelected(state: MembersState, explain?: Explain): string | undefined {
   const member = state.evidence?.members[state.gone === undefined ? state.cursor : 0];
   return member?.id === undefined || state.evidence?.isProxied === true
     ? 'The members are not known.'
-    : explain(member, state);
+    : explain?.(member, state);
 }
-
-const always: Explain = () => undefined;
 
 const explainNoReplacement: Explain = (member) =>
   member.status.known && !member.isLearner
@@ -53,17 +54,16 @@ const explainNoPromotion: Explain = (member) =>
   member.isLearner ? undefined : `${memberLabel(member)} is a voting member already.`;
 
 const explainNoLeader: Explain = (member, { evidence }) => {
-  const statuses = evidence?.members.flatMap(({ status }) => (status.known ? [status.value] : [])) ?? [];
+  const statuses = evidence === undefined ? [] : listStatuses(evidence);
   return findLeader(statuses)?.id === member.id ? `${memberLabel(member)} is the leader already.` : undefined;
 };
 
-export const addBinding = createBinding('add', 'N', 'add', 'add a member', always);
+export const addBinding = createBinding('add', 'N', 'add a member');
 
 export const memberChangeBindings: readonly Binding<MembersState, MembersEvent>[] = [
   createBinding(
     'replace',
     'R',
-    'replace',
     'replace a lost member: remove it, add the new member, wait for it and promote it',
     explainNoReplacement,
     'replace',
@@ -71,13 +71,12 @@ export const memberChangeBindings: readonly Binding<MembersState, MembersEvent>[
   createBinding(
     'promote',
     'V',
-    'promote',
     'make a learner a voting member, once it has caught up',
     explainNoPromotion,
     'promote',
   ),
-  createBinding('remove', 'delete', 'remove', 'remove the selected member', always),
-  createBinding('update', 'e', 'update', 'change the peer URL of the selected member', always),
-  createBinding('lead', 'L', 'lead', 'make the selected member the leader', explainNoLeader),
-  createBinding('defragment', 'F', 'defragment', 'defragment only the selected member', always),
+  createBinding('remove', 'delete', 'remove the selected member'),
+  createBinding('update', 'e', 'change the peer URL of the selected member'),
+  createBinding('lead', 'L', 'make the selected member the leader', explainNoLeader),
+  createBinding('defragment', 'F', 'defragment only the selected member'),
 ];

@@ -1,4 +1,3 @@
-import { wrap } from '../../../base/text/cells.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
@@ -12,6 +11,7 @@ import { type Finding, findSign } from '../../../triage/result/finding.js';
 import type { RuleId } from '../../../triage/result/rule-id.js';
 import { eventRow, isOfMembers } from '../../components/event-row.js';
 import type { PaneSize } from '../../components/pane-model.js';
+import { paragraph } from '../../components/plan-rows.js';
 import { findSelectedMember, type MembersState } from '../reduce.js';
 import { detailRows } from './details.js';
 import { loadRows } from './load/rows.js';
@@ -62,13 +62,13 @@ export const eventRows = ({ recent }: MembersState, rows: number): readonly Row[
 /** Says why no member can be asked, if that is so. Members with the same reason share a line. */
 function silenceRows({ members, membership, isProxied }: ClusterEvidence, width: number): readonly Row[] {
   if (isProxied === true) {
-    return wrap(findFailure(membership) ?? '', width).map((text) => [span(text, 'dim')]);
+    return paragraph(findFailure(membership) ?? '', width, 'dim');
   }
   if (members.some(({ status }) => status.known || !isInconclusive(status.why))) {
     return [];
   }
   const reasons = new Set(members.map(({ status }) => findFailure(status) ?? ''));
-  return [...reasons].flatMap((reason) => wrap(reason, width).map((text) => [span(text, 'warning')]));
+  return [...reasons].flatMap((reason) => paragraph(reason, width, 'warning'));
 }
 
 const shownRules: readonly RuleId[] = ['split-brain', 'same-cluster', 'quorum', 'alarms', 'certificates'];

@@ -49,6 +49,8 @@ export interface MembersStyle {
   readonly own?: OwnState | undefined;
 }
 
+type ListTimings = (metrics: MemberMetrics) => readonly (Timing | undefined)[];
+
 interface MemberColumn {
   readonly heading: string;
   readonly width: number;
@@ -56,36 +58,24 @@ interface MemberColumn {
   /** Set for values that seldom change. Others would only flicker. */
   readonly marksChange?: true;
   /** Set for a figure from the metrics. The column is left out when no member has it. */
-  readonly timing?: (metrics: MemberMetrics) => readonly (Timing | undefined)[];
+  readonly timing?: ListTimings;
   cell(member: MemberEvidence, status: MemberStatus | undefined, evidence: ClusterEvidence): Span;
 }
 
 /** The most important columns first. Columns that do not fit are left out from the end. */
 const columnsByWorth: readonly MemberColumn[] = [
   { heading: 'ROLE', width: 8, align: 'left', marksChange: true, cell: roleCell },
-  { heading: 'DB (IN USE)', width: 15, align: 'right', cell: (_, status) => sizeCell(status) },
+  createStatusColumn('DB (IN USE)', 15, sizeText),
   { heading: 'LAG', width: 4, align: 'right', cell: (_, status, evidence) => lagCell(status, evidence) },
-  { heading: 'QUOTA', width: 5, align: 'right', cell: (member, status) => quotaCell(member, status) },
-  {
-    heading: 'VERSION',
-    width: 7,
-    align: 'left',
-    marksChange: true,
-    cell: (_, status) => versionCell(status),
-  },
-  { heading: 'LATENCY', width: 7, align: 'right', cell: (_, status) => latencyCell(status) },
+  { heading: 'QUOTA', width: 5, align: 'right', cell: quotaCell },
+  { ...createStatusColumn('VERSION', 7, ({ version }) => version), align: 'left', marksChange: true },
+  createStatusColumn('LATENCY', 7, ({ latencyMs }) => duration(latencyMs)),
   createTimingColumn('FSYNC', 6, ({ walFsync }) => [walFsync]),
   createTimingColumn('COMMIT', 6, ({ backendCommit }) => [backendCommit]),
   createTimingColumn('ROUND TRIP', 10, ({ peers }) => peers.map(({ roundTrip }) => roundTrip)),
-  {
-    heading: 'TERM',
-    width: 6,
-    align: 'right',
-    marksChange: true,
-    cell: (_, status) => countCell(status?.term),
-  },
-  { heading: 'INDEX', width: 13, align: 'right', cell: (_, status) => countCell(status?.raftIndex) },
-  { heading: 'APPLIED', width: 13, align: 'right', cell: (_, status) => countCell(status?.appliedIndex) },
+  { ...createStatusColumn('TERM', 6, ({ term }) => formatNumber(term)), marksChange: true },
+  createStatusColumn('INDEX', 13, ({ raftIndex }) => formatNumber(raftIndex)),
+  createStatusColumn('APPLIED', 13, ({ appliedIndex }) => formatNumber(appliedIndex)),
 ];
 
 /** The order from left to right. */
@@ -155,12 +145,16 @@ function columnsFor(room: number, evidence: ClusterEvidence): readonly MemberCol
   return fitting.toSorted((a, b) => shownOrder.indexOf(a.heading) - shownOrder.indexOf(b.heading));
 }
 
-/** A p99 from the metrics, on the slowest path. */
-function createTimingColumn(
+function createStatusColumn(
   heading: string,
   width: number,
-  timing: Required<MemberColumn>['timing'],
+  format: (status: MemberStatus) => string,
 ): MemberColumn {
+  return { heading, width, align: 'right', cell: (_, status) => (status ? span(format(status)) : nothing) };
+}
+
+/** A p99 from the metrics, on the slowest path. */
+function createTimingColumn(heading: string, width: number, timing: ListTimings): MemberColumn {
   return { heading, width, align: 'right', timing, cell: (member) => timingCell(member, timing) };
 }
 
@@ -171,12 +165,12 @@ function hasFigures({ timing }: MemberColumn, evidence: ClusterEvidence): boolea
   );
 }
 
-function slowestMs(metrics: MemberMetrics, timing: Required<MemberColumn>['timing']): number | undefined {
+function slowestMs(metrics: MemberMetrics, timing: ListTimings): number | undefined {
   const times = timing(metrics).flatMap((each) => chooseFigures(metrics, each)?.p99Ms ?? []);
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
-function timingCell({ metrics }: MemberEvidence, timing: Required<MemberColumn>['timing']): Span {
+function timingCell({ metrics }: MemberEvidence, timing: ListTimings): Span {
   const ms = metrics.known ? slowestMs(metrics.value, timing) : undefined;
   return ms === undefined ? nothing : span(shortDuration(ms));
 }
@@ -220,13 +214,9 @@ function processCell({ name }: MemberEvidence, own: OwnState | undefined): Span 
 
 const nothing = span(unknownText, 'dim');
 
-function sizeCell(status: MemberStatus | undefined): Span {
-  if (status === undefined) {
-    return nothing;
-  }
-  const { dbSize, dbSizeInUse } = status;
+function sizeText({ dbSize, dbSizeInUse }: MemberStatus): string {
   const inUse = dbSizeInUse === undefined || dbSize === 0 ? unknownText : percent(dbSizeInUse / dbSize);
-  return span(`${byteSize(dbSize)} (${inUse})`);
+  return `${byteSize(dbSize)} (${inUse})`;
 }
 
 /** Shows `~20 %` if the quota is only assumed to be etcd's default. */
@@ -256,16 +246,4 @@ function lagText(entries: number): string {
     return formatNumber(entries);
   }
   return entries < 1_000_000 ? `${Math.floor(entries / 1_000)}k` : `${Math.floor(entries / 1_000_000)}M`;
-}
-
-function versionCell(status: MemberStatus | undefined): Span {
-  return status === undefined ? nothing : span(status.version);
-}
-
-function latencyCell(status: MemberStatus | undefined): Span {
-  return status === undefined ? nothing : span(duration(status.latencyMs));
-}
-
-function countCell(count: number | undefined): Span {
-  return count === undefined ? nothing : span(formatNumber(count));
 }

@@ -11,6 +11,8 @@ import type { EffectSlots, RunEffect } from '../../state/step.js';
 import type { TriageEffect, TriageEvent } from '../reduce.js';
 import { getKubernetesChecks } from './kubernetes-checks.js';
 
+type Dispatch = (event: TriageEvent) => void;
+
 export const triageSlots: EffectSlots<TriageEffect> = { 'find-advice': 'advice' };
 
 /** Stops the running comparison of a session. */
@@ -45,11 +47,7 @@ export const runTriageEffect: RunEffect<TriageEffect, TriageEvent, Services> = (
   }
 };
 
-async function findAdvice(
-  examined: Examined,
-  services: Services,
-  dispatch: (event: TriageEvent) => void,
-): Promise<void> {
+async function findAdvice(examined: Examined, services: Services, dispatch: Dispatch): Promise<void> {
   const { environment, signal } = services;
   const { adviseCaller } = await import('../../../actions/repair/advice.js');
   const { addChanges } = await import('../../../triage/explain-changes.js');
@@ -61,11 +59,7 @@ async function findAdvice(
   }
 }
 
-async function saveStoreCheck(
-  isOn: boolean,
-  services: Services,
-  dispatch: (event: TriageEvent) => void,
-): Promise<void> {
+async function saveStoreCheck(isOn: boolean, services: Services, dispatch: Dispatch): Promise<void> {
   const outcome = await new StoreMemory(services.environment).saveChoice(isOn ? 'on' : 'off').then(
     () => ({}),
     (error: unknown) => ({ problem: explainError(error) }),
@@ -78,7 +72,7 @@ async function saveStoreCheck(
 async function startComparison(
   evidence: ClusterEvidence,
   services: Services,
-  dispatch: (event: TriageEvent) => void,
+  dispatch: Dispatch,
 ): Promise<void> {
   const stop = new AbortController();
   stops.set(services, stop);

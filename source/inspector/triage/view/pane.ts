@@ -23,19 +23,13 @@ import { findNewFault, isControlPlaneProven } from '../../../triage/result/verdi
 import { createShortcutAdapter } from '../../components/finding-shortcuts.js';
 import { markGone, withGoneRow } from '../../components/list-cursor.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
+import { paragraph } from '../../components/plan-rows.js';
 import type { Binding, ShortcutRefusal } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import { advise } from '../../keymap/refusal.js';
 import { selectAdvice, selectContext } from '../advice.js';
 import { itemKey, listFindings, listItems, listOwnFindings, selectDiagnosis } from '../diagnosis.js';
-import {
-  type Comparison,
-  findSelected,
-  hasUnaskedStore,
-  isOpen,
-  type TriageEvent,
-  type TriageState,
-} from '../reduce.js';
+import { findSelected, hasUnaskedStore, isOpen, type TriageEvent, type TriageState } from '../reduce.js';
 
 /** Scrolls a finding that is longer than the pane, then goes to the next finding. Up goes back the same way. */
 const moveDown = (state: TriageState): readonly TriageEvent[] =>
@@ -184,28 +178,17 @@ function fileLines(state: TriageState, size: PaneSize): readonly PaneLine[] {
 
 /** Draws the cost of a comparison before it starts, and its progress while it runs. */
 function comparisonLines({ comparison, evidence }: TriageState, columns: number): readonly PaneLine[] {
-  if (evidence === undefined) {
+  if (evidence === undefined || comparison.kind === 'none') {
     return [];
   }
-  const text = comparisonText(comparison, evidence);
-  const lines = wrap(text, columns).map(
-    (line, index): PaneLine => ({
-      key: `comparison ${index}`,
-      row: [span(`${indent}   |`, 'dim'), span(line, 'accent')],
-    }),
-  );
-  return text === '' ? [] : lines;
-}
-
-function comparisonText(comparison: Comparison, evidence: ClusterEvidence): string {
-  switch (comparison.kind) {
-    case 'none':
-      return '';
-    case 'offered':
-      return `Comparing ${comparisonCost(evidence)}. Press d to start, or esc to leave it.`;
-    case 'running':
-      return `Comparing the data: ${comparison.at || 'querying the first member'}. Press esc to stop.`;
-  }
+  const text =
+    comparison.kind === 'offered'
+      ? `Comparing ${comparisonCost(evidence)}. Press d to start, or esc to leave it.`
+      : `Comparing the data: ${comparison.at || 'querying the first member'}. Press esc to stop.`;
+  return wrap(text, columns).map((line, index) => ({
+    key: `comparison ${index}`,
+    row: [span(`${indent}   |`, 'dim'), span(line, 'accent')],
+  }));
 }
 
 function verdictRow(state: TriageState): Row {
@@ -275,9 +258,7 @@ function chainLines(all: Chain, width: number): readonly PaneLine[] {
   const unchecked = describeUnchecked(chain);
   const rows = [
     ...formatChain(chain, width - indent.length),
-    ...(unchecked === undefined
-      ? []
-      : wrap(unchecked, width - indent.length).map((line) => [span(line, 'dim')])),
+    ...(unchecked === undefined ? [] : paragraph(unchecked, width - indent.length, 'dim')),
   ];
   return rows.map((row, index) => ({ key: `chain ${index}`, row: [span(indent), ...row] }));
 }

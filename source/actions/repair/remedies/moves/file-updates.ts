@@ -6,11 +6,11 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
 import { kubeadmConfiguration } from '../../../../etcd/distributions/steps/certificate-commands.js';
 import { controlPlane } from '../../../../etcd/distributions/steps/pods.js';
+import { reloadUnits } from '../../../../etcd/distributions/supervisors/unit.js';
 import { findCallerKubeconfig } from '../../../../host/credentials/caller-kubeconfig.js';
 import { readKubeletSettings } from '../../../../host/kubelet/settings.js';
 import { findManifestDirectory, findParkingPath } from '../../../../host/manifests/directory.js';
 import { includesFile } from '../../../../host/resolve-links.js';
-import { hostCommand } from '../../../../messages/typed-command.js';
 import { findMentions, listEtcdFiles, type Member } from '../../../../triage/probe-host.js';
 import { type Refusal, type Remedy, type RemedyContext, type RemedyStep, refuse } from '../../remedy.js';
 import { endPod, findDependentPods } from '../kubeadm/dependent-pods.js';
@@ -101,7 +101,7 @@ export async function planFileUpdates(
       ...written,
       ...pods.map((pod) => endPod(pod, replacement.nodeName)),
       ...manifests.flatMap((path) => editManifest(path, moves)),
-      ...(hasUnits ? [{ text: 'Reload the units', command: hostCommand('systemctl', 'daemon-reload') }] : []),
+      ...(hasUnits ? [reloadUnits] : []),
     ],
     afterwards: [
       ...replacement.afterwards,

@@ -1,8 +1,7 @@
-import { wrap } from '../../../../base/text/cells.js';
 import { formatList } from '../../../../base/text/format-list.js';
 import type { Row } from '../../../../base/text/row.js';
-import { span } from '../../../../base/text/rows.js';
 import type { OwnMember } from '../../../../local/cluster/own-members.js';
+import { paragraph } from '../../../components/plan-rows.js';
 import type { OwnState } from '../../own-cluster.js';
 
 /** Returns the state of a process in at most eight cells. */
@@ -15,8 +14,6 @@ export function cutRows(own: OwnState | undefined, width: number): readonly Row[
     const later = cutFrom.filter((other) => members.findIndex((each) => each.name === other) > at);
     return later.length === 0
       ? []
-      : wrap(`▲ no network between ${name} and ${formatList(later)}`, width).map((text) => [
-          span(text, 'warning'),
-        ]);
+      : paragraph(`▲ no network between ${name} and ${formatList(later)}`, width, 'warning');
   });
 }
