@@ -1,12 +1,14 @@
 /** The only judge of an unfinished repair. `repair` acts on its result, and triage prints what `repair` will do. */
 
 import { safeText } from '../../base/text/safe-text.js';
+import { controlPlane, endProgramCommand } from '../../etcd/distributions/steps/pods.js';
 import { listStepEffects } from '../../etcd/distributions/steps/remedy-step.js';
 import { isS3Url } from '../../etcd/s3/location.js';
 import { dropIfUnread } from '../../host/failed-reads.js';
 import { readDataVersion } from '../../host/last-write.js';
 import { readIds } from '../../host/member-data/stored-ids.js';
 import { findValue } from '../../host/probe-result.js';
+import { findProcessStart, startSlackMs } from '../../host/process-start.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findLoginRefusal, hasQuorum, isQuorumLost } from '../../triage/evidence/cluster/quorum.js';
 import { findDownMember } from '../../triage/evidence/host/down-member.js';
@@ -17,12 +19,12 @@ import { listBreaks } from './choose-remedy.js';
 import { checkFiles } from './file-conditions.js';
 import type { Journal } from './journal.js';
 import { findLaterEdit } from './kept-files.js';
-import { omitNeedlessRestarts } from './needless-restarts.js';
 import { isLastingCause } from './remedies/data-steps.js';
 import type { Condition, RemedyContext, RemedyStep } from './remedy.js';
 import {
   changesContent,
   changesMembers,
+  changesState,
   createsCluster,
   explainStale,
   hasReplacedData,
@@ -215,4 +217,41 @@ async function explainObstacle(
   return journal.hasFailed && needsEtcd(next) && cause !== undefined
     ? `etcd does not start: ${cause.title}`
     : undefined;
+}
+
+const findEndedProgram = ({ command }: RemedyStep): string | undefined =>
+  controlPlane.find((program) => endProgramCommand(program).words.join() === command.words.join());
+
+const endsEtcd = (step: RemedyStep): boolean =>
+  step.etcd === 'stops' || (step.command.words[0] === 'pkill' && findEndedProgram(step) === undefined);
+
+/**
+ * Keeps a resumed repair from ending programs that have recovered since its interruption.
+ * Readiness alone does not make a restart needless: a process that is older than the repair's changes still has the old
+ * certificates, or a cache of the old data.
+ */
+export async function omitNeedlessRestarts(
+  { remedy, step: first, updatedAtMs }: Journal,
+  remaining: readonly RemedyStep[],
+  { kubernetes, etcd, host }: RemedyContext,
+  nowMs: number,
+): Promise<readonly RemedyStep[]> {
+  if (kubernetes?.hostApiServer?.readiness.kind !== 'ready' || remaining.some(changesState)) {
+    return remaining;
+  }
+  // The API server may be ready with the members of other hosts.
+  const isMemberUp = findDownMember(etcd) === undefined;
+  // A step that is done but not recorded may be later than the journal.
+  const hasLaterChange = remedy.steps.slice(first).some((step) => changesState(step) || endsEtcd(step));
+  const isNeedless = async (step: RemedyStep): Promise<boolean> => {
+    const program = findEndedProgram(step);
+    if (step.isOnlyForSpeed) {
+      return isMemberUp || program !== undefined;
+    }
+    const startedAtMs =
+      program === undefined || hasLaterChange ? undefined : await findProcessStart(host, program, nowMs);
+    return startedAtMs !== undefined && startedAtMs > updatedAtMs + startSlackMs;
+  };
+  const needless = await Promise.all(remaining.map(isNeedless));
+  return remaining.filter((_, at) => !needless[at]);
 }

@@ -1,11 +1,14 @@
-/** Copies the files that a repair changes. */
+/** Copies the files that a repair changes, and notices if somebody else has changed them since its plan. */
 
+import { createHash } from 'node:crypto';
 import { cp, lchown, lstat, open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { makeDirectory } from '../../../node-core/shared/make-directory.js';
 import { syncDirectory } from '../../../node-core/shared/sync-directory.js';
 import { filterAsync } from '../../base/collections.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
+import { safeText } from '../../base/text/safe-text.js';
 import { explainWriteFailure } from '../../etcd/files/user-file.js';
 import { dropIfUnread } from '../../host/failed-reads.js';
 import type { HostFiles } from '../../host/host-files.js';
@@ -83,4 +86,31 @@ export async function keepFiles({ directory, kept, remedy }: Journal): Promise<v
       'nothing was changed; correct this, and run the repair again',
     );
   }
+}
+
+/** The hash of each file, or `absent`. A file that could not be read has no entry. */
+export type FileHashes = ReadonlyMap<string, string>;
+
+/** Hashes the files that the steps would change. */
+export async function hashFiles(steps: readonly RemedyStep[], host: HostFiles): Promise<FileHashes> {
+  const hashes = new Map<string, string>();
+  for (const path of listChanged(steps)) {
+    await host.read(path).then(
+      (content) => hashes.set(path, createHash('sha256').update(content).digest('hex')),
+      (error: unknown) => errorCode(error) === 'ENOENT' && hashes.set(path, 'absent'),
+    );
+  }
+  return hashes;
+}
+
+/** A step would overwrite or move a file that the operator has not seen in the plan. */
+export function explainFileChange(before: FileHashes, now: FileHashes): string | undefined {
+  const [path] = [...before].find(([each, hash]) => (now.get(each) ?? hash) !== hash) ?? [];
+  if (path === undefined) {
+    return undefined;
+  }
+  if (before.get(path) === 'absent') {
+    return `${safeText(path)} was created`;
+  }
+  return `${safeText(path)} ${now.get(path) === 'absent' ? 'is gone' : 'was changed'}`;
 }

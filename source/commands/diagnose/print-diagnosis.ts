@@ -1,11 +1,12 @@
 import { currentRun } from '../../base/current-run.js';
 import { isLargeRead } from '../../base/large-read.js';
 import type { Json } from '../../base/text/json-output.js';
-import { byteSize, formatCount } from '../../base/text/quantities.js';
+import { byteSize, formatCount, hexId } from '../../base/text/quantities.js';
 import { openHost } from '../../host/host-files.js';
 import type { KubernetesEvidence } from '../../triage/evidence/kubernetes/evidence.js';
 import { adviceJson, chainJson } from '../../triage/report/finding-json.js';
 import type { Examined, Judgement } from '../../triage/result/diagnosis.js';
+import type { RecentPast } from '../../triage/result/recent/recent-past.js';
 import { needsRepairAdvice, type RepairAdvice } from '../../triage/result/repair-advice.js';
 import type { Severity } from '../../triage/result/severity.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
@@ -13,7 +14,6 @@ import { describeFindings } from '../shared/output/findings.js';
 import type { Printer } from '../shared/output/printer.js';
 import { linesText } from '../shared/output/write.js';
 import { type DiagnosisView, listAll, listMain } from './diagnosis-text.js';
-import { recentJson } from './recent-json.js';
 
 /** The part of a diagnosis that programs get. */
 interface Scope extends Judgement {
@@ -62,3 +62,22 @@ export async function askRepair(examined: Examined, io: CommandIo): Promise<Repa
   const { adviseCaller } = await import('../../actions/repair/advice.js');
   return adviseCaller(examined, { host: openHost(io.env), environment: io.env }, io.now());
 }
+
+const formatTime = (atMs: number | undefined): string | undefined =>
+  atMs === undefined ? undefined : new Date(atMs).toISOString();
+
+const recentJson = ({ sources, events }: RecentPast): Json => ({
+  sources: sources.flatMap(({ kind, fromMs }) =>
+    kind === 'session' ? [] : { kind, from: formatTime(fromMs) },
+  ),
+  events: events.map(({ kind, text, cause, time, memberId, term, mark }) => ({
+    kind,
+    text,
+    cause,
+    earliest: formatTime(time.earliestMs),
+    latest: formatTime(time.latestMs),
+    memberId: memberId === undefined ? undefined : hexId(memberId),
+    term,
+    revision: mark?.incident?.fromRevision,
+  })),
+});

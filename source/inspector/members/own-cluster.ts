@@ -321,3 +321,6 @@ export function adviseOwnMembers(
 
 export const isDown = (member: OwnMember | undefined): boolean =>
   member?.state === 'stopped' || member?.state === 'killed' || member?.state === 'ended';
+
+/** Returns the state of a process in at most eight cells. */
+export const describeProcess = ({ state }: OwnMember): string => (state === 'ended' ? 'crashed' : state);

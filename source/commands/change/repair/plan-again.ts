@@ -3,9 +3,9 @@
 import type { HostPlan } from '../../../actions/plans/plan.js';
 import { chooseAgain, explainRecovery } from '../../../actions/repair/choose-again.js';
 import { chooseRemedy } from '../../../actions/repair/choose-remedy.js';
-import { explainFileChange, hashFiles } from '../../../actions/repair/file-hashes.js';
 import { checkGaps } from '../../../actions/repair/gaps.js';
 import { judgeJournal } from '../../../actions/repair/judge-journal.js';
+import { explainFileChange, hashFiles } from '../../../actions/repair/kept-files.js';
 import type { Remedy, RepairContext } from '../../../actions/repair/remedy.js';
 import type { Repair } from '../../../actions/repair/repair-plan.js';
 import { collectFailedReads } from '../../../host/failed-reads.js';

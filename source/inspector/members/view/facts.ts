@@ -1,3 +1,4 @@
+import { formatList } from '../../../base/text/format-list.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
@@ -12,6 +13,7 @@ import type { RuleId } from '../../../triage/result/rule-id.js';
 import { eventRow, isOfMembers } from '../../components/event-row.js';
 import type { PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
+import type { OwnState } from '../own-cluster.js';
 import { findSelectedMember, type MembersState } from '../reduce.js';
 import { detailRows } from './details.js';
 import { loadRows } from './load/rows.js';
@@ -112,4 +114,15 @@ export function respondingText(evidence: ClusterEvidence): string {
     return 'hidden by a gRPC proxy';
   }
   return describeResponding(evidence, formatCount(evidence.members.length, 'member'));
+}
+
+/** Says between which members the network is cut. Each cut is named once. */
+export function cutRows(own: OwnState | undefined, width: number): readonly Row[] {
+  const members = own?.members ?? [];
+  return members.flatMap(({ name, cutFrom }, at) => {
+    const later = cutFrom.filter((other) => members.findIndex((each) => each.name === other) > at);
+    return later.length === 0
+      ? []
+      : paragraph(`▲ no network between ${name} and ${formatList(later)}`, width, 'warning');
+  });
 }

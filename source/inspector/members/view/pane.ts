@@ -17,12 +17,11 @@ import type { ShownFile } from '../../state/session.js';
 import { findReplacingCluster, findSelectedMember, type MembersEvent, type MembersState } from '../reduce.js';
 import { addBinding, explainNoMembers } from './changes.js';
 import { detailRows } from './details.js';
-import { eventRows, factRows, pastRows, respondingText } from './facts.js';
+import { cutRows, eventRows, factRows, pastRows, respondingText } from './facts.js';
 import { drillsBinding } from './own/bindings.js';
 import { ownDialog } from './own/dialogs.js';
 import { describeDrillKey, drillRows } from './own/drill.js';
-import { cutRows } from './own/processes.js';
-import { formatSince } from './past/since.js';
+import { formatSince } from './past/lanes.js';
 import { memberCells } from './table.js';
 
 const bindings: readonly Binding<MembersState, MembersEvent>[] = [

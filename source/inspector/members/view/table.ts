@@ -28,8 +28,7 @@ import { measureQuotaUse } from '../../../triage/evidence/cluster/storage.js';
 import type { Finding } from '../../../triage/result/finding.js';
 import { memberSeverity } from '../../../triage/result/member-severity.js';
 import { type Column, columnWidth } from '../../components/table.js';
-import type { OwnState } from '../own-cluster.js';
-import { describeProcess } from './own/processes.js';
+import { describeProcess, type OwnState } from '../own-cluster.js';
 
 export interface MemberCells {
   readonly columns: readonly Column[];

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { omitNeedlessRestarts } from '../../../../source/actions/repair/needless-restarts.js';
+import { omitNeedlessRestarts } from '../../../../source/actions/repair/judge-journal.js';
 import { findChangeRemedy } from '../../../../source/actions/repair/remedies/changes.js';
 import type { RemedyContext } from '../../../../source/actions/repair/remedy.js';
 import type { ManifestChange, StaticPod } from '../../../../source/triage/evidence/changes/evidence.js';

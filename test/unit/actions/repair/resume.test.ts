@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { noChoices } from '../../../../source/actions/repair/choices.js';
 import type { Journal } from '../../../../source/actions/repair/journal.js';
-import { omitNeedlessRestarts } from '../../../../source/actions/repair/needless-restarts.js';
+import { omitNeedlessRestarts } from '../../../../source/actions/repair/judge-journal.js';
 import type { Condition, RemedyStep } from '../../../../source/actions/repair/remedy.js';
 import { findPreviewedStep } from '../../../../source/actions/repair/repair-plan.js';
 import {

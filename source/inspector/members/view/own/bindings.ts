@@ -1,8 +1,7 @@
 import type { OwnMember } from '../../../../local/cluster/own-members.js';
 import type { Binding } from '../../../keymap/binding.js';
-import { findSelectedProcess, isDown } from '../../own-cluster.js';
+import { describeProcess, findSelectedProcess, isDown } from '../../own-cluster.js';
 import type { MembersEvent, MembersState } from '../../reduce.js';
-import { describeProcess } from './processes.js';
 
 /** Shortcuts for the processes of the members. They exist only if this program has started them. */
 

@@ -2,6 +2,7 @@
 
 import { fit, fitMiddle } from '../../../../base/text/cells.js';
 import { listWindow } from '../../../../base/text/list-window.js';
+import { calendarDay, clockTime, dayMs, formatAge, secondMs } from '../../../../base/text/quantities.js';
 import type { Row, Span } from '../../../../base/text/row.js';
 import { joinSpans, rowWidth, span } from '../../../../base/text/rows.js';
 import type {
@@ -9,11 +10,11 @@ import type {
   MemberPeriod,
   RecentEvent,
   RecentPast,
+  Since,
 } from '../../../../triage/result/recent/recent-past.js';
 import type { PaneSize } from '../../../components/pane-model.js';
 import { columnWidth } from '../../../components/table.js';
 import { drawAgeAxis, findCell, findCellEnd, type Scale } from './scale.js';
-import { describeUptime } from './since.js';
 
 /** Each sign differs from the others without colour, and in ASCII. */
 const signs = {
@@ -119,4 +120,26 @@ function legendRow(shown: ReadonlySet<string | undefined>, width: number): Row {
   const draw = (gap: string): Row =>
     entries.flatMap(([meaning, sign]) => [span(gap), sign, span(` ${meaning}`, 'dim')]);
   return rowWidth(draw('  ')) <= width ? draw('  ') : draw(' ');
+}
+
+/** `since 10:42:07`, `since ~10:42:07`, `since 2026-11-21`, `for at least 45s`, or only `now`. */
+export function formatSince({ atMs, precision }: Since, nowMs: number): string {
+  if (precision === 'at-least') {
+    return nowMs - atMs < secondMs ? 'now' : `for at least ${formatAge(nowMs - atMs)}`;
+  }
+  if (nowMs - atMs >= dayMs) {
+    return `since ${calendarDay(atMs)}`;
+  }
+  return `since ${precision === 'estimate' ? '~' : ''}${clockTime(atMs)}`;
+}
+
+/** Says since when a member is up or down. Undefined if neither is proven. */
+function describeUptime({ upSince, periods }: MemberPast, { toMs }: RecentPast): string | undefined {
+  if (upSince !== undefined) {
+    return `up ${formatSince(upSince, toMs)}`;
+  }
+  const last = periods.at(-1);
+  return last?.state === 'down' && last.toMs >= toMs
+    ? `down ${formatSince({ atMs: last.fromMs, precision: 'at-least' }, toMs)}`
+    : undefined;
 }
