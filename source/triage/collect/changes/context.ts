@@ -1,6 +1,6 @@
 import type { HostFiles } from '../../../host/host-files.js';
 import type { Manifest } from '../../../host/manifests/manifest.js';
-import type { StaticPod } from '../../evidence/changes/evidence.js';
+import { type StaticPod, staticPods } from '../../evidence/changes/evidence.js';
 import type { Observed } from '../../evidence/changes/parts.js';
 import type { KubernetesHost } from '../kubernetes/host/read-host.js';
 import type { DataDirectory, ObjectHistory } from './object-history.js';
@@ -32,6 +32,16 @@ export const kubeletConfigKey = 'configmaps/kube-system/kubelet-config';
 export const systemNamespaceKey = 'namespaces/kube-system';
 export const mutatingWebhooksKey = 'mutatingwebhookconfigurations/';
 export const mutatingPoliciesKey = 'mutatingadmissionpolicies/';
+
+/** All keys and prefixes that a comparison asks for. */
+export const listKeys = (node: string): readonly string[] => [
+  ...staticPods.map((program) => podKey(program, node)),
+  nodeKey(node),
+  kubeletConfigKey,
+  systemNamespaceKey,
+  mutatingWebhooksKey,
+  mutatingPoliciesKey,
+];
 
 /**
  * The time of a failure comes from the last renewal of a lease, which can be a little earlier than the change that

@@ -22,16 +22,7 @@ import { findLastRenewal, isReady, type Observed } from '../../evidence/changes/
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
 import { readKubernetesHost } from '../kubernetes/host/read-host.js';
 import { findChangedFile, findUnloadedFile } from './changed-file.js';
-import {
-  type Comparison,
-  kubeletConfigKey,
-  mutatingPoliciesKey,
-  mutatingWebhooksKey,
-  nodeKey,
-  type PodFile,
-  podKey,
-  systemNamespaceKey,
-} from './context.js';
+import { type Comparison, listKeys, type PodFile } from './context.js';
 import { findKubeletError } from './log-errors.js';
 import { compareManifest, findPodFile, reportUncompared } from './manifests.js';
 import { listDataDirectories, ObjectHistory } from './object-history.js';
@@ -59,7 +50,7 @@ export async function observeChanges(
   partLists: readonly (readonly Part[])[],
   ports: ChangePorts,
 ): Promise<Changes | undefined> {
-  const { host } = ports;
+  const { host, nowMs } = ports;
   const [first = []] = partLists;
   const own = await readKubernetesHost(host);
   if (
@@ -87,36 +78,12 @@ export async function observeChanges(
     root === undefined
       ? undefined
       : { root, client: createDecryptingClient(ports.client, ports.openKeyring) };
-  const keys = [
-    ...staticPods.map((program) => podKey(program, node)),
-    nodeKey(node),
-    kubeletConfigKey,
-    systemNamespaceKey,
-    mutatingWebhooksKey,
-    mutatingPoliciesKey,
-  ];
-  const history = new ObjectHistory({
-    host,
-    etcd,
-    registry,
-    dataDirectories,
-    keys,
-    signal,
-    nowMs: ports.nowMs,
-  });
+  const keys = listKeys(node);
+  const history = new ObjectHistory({ host, etcd, registry, dataDirectories, keys, signal, nowMs });
   const failedAtMs = isResponding
     ? findLastRenewal(first[0] ?? 'etcd', kubernetes)
     : dataDirectories[0]?.writtenAtMs;
-  const comparison = {
-    ...observed,
-    host,
-    own,
-    node,
-    history,
-    dataDirectories,
-    failedAtMs,
-    nowMs: ports.nowMs(),
-  };
+  const comparison = { ...observed, host, own, node, history, dataDirectories, failedAtMs, nowMs: nowMs() };
   const withTimeoutFallback = <T>(reading: Promise<T>, fallback: () => T): Promise<T> =>
     reading.catch((error: unknown) =>
       limit.aborted && !ports.signal.aborted ? fallback() : Promise.reject(error),

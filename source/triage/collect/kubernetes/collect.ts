@@ -32,6 +32,7 @@ import { probeKubelets } from './host/api-server/kubelets.js';
 import { examineThrottling } from './host/api-server/throttling.js';
 import { findFingerprints } from './host/certificates.js';
 import { readKubeletError } from './host/components.js';
+import type { LiveHostEvidence } from './host/observe-host.js';
 import { type KubernetesHost, readKubernetesHost } from './host/read-host.js';
 import type { LivePorts } from './live-ports.js';
 import { type NotReadyPod, readAllPods, tallyPods } from './not-ready-pods.js';
@@ -301,20 +302,8 @@ async function readExtensions(reader: ObjectReader) {
   return { webhooks, conversions, apiServices, backends: await readBackends(reader, services) };
 }
 
-export type HostObservations = Pick<
-  KubernetesEvidence,
-  | 'host'
-  | 'etcd'
-  | 'hostApiServer'
-  | 'downServices'
-  | 'components'
-  | 'kubeconfigs'
-  | 'keyFaults'
-  | 'firewalls'
-  | 'podNetworkFault'
-  | 'hostUpgrade'
-  | 'isHostPending'
->;
+export type HostObservations = LiveHostEvidence &
+  Pick<KubernetesEvidence, 'host' | 'etcd' | 'hostApiServer' | 'downServices' | 'isHostPending'>;
 
 /** Collects the evidence about this host: its files, its API server and its other components. */
 export async function probeKubernetesHost(

@@ -104,20 +104,12 @@ export function readNode(object: KubeMap, { name }: StoredObject): NodeEvidence 
   };
 }
 
-/**
- * A deleted pod counts as Terminating. `kubectl get` would show how its containers ended, but the problem is that the
- * pod still exists.
- */
-function summarizeUnhealthyPod(object: KubeMap): Pick<PodEvidence, 'status' | 'restarts'> {
-  const { status, restarts } = summarizePod(object);
-  return { status: isBeingDeleted(object) ? 'Terminating' : status, restarts };
-}
-
 export function readPod(object: KubeMap, { namespace, name }: StoredObject): PodEvidence {
-  const { status, restarts } = summarizeUnhealthyPod(object);
+  const { status, restarts, lastRestart } = summarizePod(object);
+  const conditions = readConditions(object);
   const container = findTroubledContainer(object);
   const scheduler = findAwaitedScheduler(object);
-  const unmet = readConditions(object).find(
+  const unmet = conditions.find(
     ({ type, status }) =>
       status === 'False' && (type === 'PodScheduled' || (type === 'Ready' && container === undefined)),
   );
@@ -125,7 +117,8 @@ export function readPod(object: KubeMap, { namespace, name }: StoredObject): Pod
     namespace,
     name,
     node: textAt(object, 'spec', 'nodeName'),
-    status,
+    // `kubectl get` would show how the containers of a deleted pod ended, but the problem is that it still exists.
+    status: isBeingDeleted(object) ? 'Terminating' : status,
     restarts,
     container: textAt(container, 'name'),
     message:
@@ -137,9 +130,8 @@ export function readPod(object: KubeMap, { namespace, name }: StoredObject): Pod
     lastEnd: describeEnd(container),
     oomKill: readOomKill(object, container),
     unreadySinceMs:
-      readConditions(object).find(({ type, status }) => type === 'Ready' && status !== 'True')?.sinceMs ||
-      undefined,
-    restartedAtMs: Date.parse(summarizePod(object).lastRestart) || undefined,
+      conditions.find(({ type, status }) => type === 'Ready' && status !== 'True')?.sinceMs || undefined,
+    restartedAtMs: Date.parse(lastRestart) || undefined,
     isOfDaemonSet: listAt(object, 'metadata', 'ownerReferences').some(
       (owner) => textAt(owner, 'kind') === 'DaemonSet',
     ),

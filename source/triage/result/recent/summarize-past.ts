@@ -1,5 +1,6 @@
 /** The few lines about the last hour below a verdict. */
 
+import { listGroups } from '../../../base/collections.js';
 import { cellWidth, cutEnd } from '../../../base/text/cells.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { formatAge, minuteMs, secondMs } from '../../../base/text/quantities.js';
@@ -54,14 +55,11 @@ const leadToAge = ({ text, hasDuration }: RecentEvent): string => (hasDuration ?
 function listMemberLines(events: readonly RecentEvent[], { members }: RecentPast): readonly Line[] {
   const nameOf = ({ memberId }: RecentEvent) => members.find(({ id }) => id === memberId)?.name;
   const own = events.filter((event) => isStart(event) || event.kind === 'stop');
-  const byMember = [...Map.groupBy(own, (event) => event.memberId ?? nameOf(event) ?? event.text).values()];
+  const byMember = listGroups(own, (event) => event.memberId ?? nameOf(event) ?? event.text);
   const lines: (Line & { readonly names: readonly string[] })[] = [];
   for (const [event, ...earlier] of byMember) {
-    const name = event && nameOf(event);
-    const count = [event, ...earlier].filter((each) => each?.kind === 'restart').length;
-    if (event === undefined) {
-      continue;
-    }
+    const name = nameOf(event);
+    const count = [event, ...earlier].filter((each) => each.kind === 'restart').length;
     const rest = event.cause === undefined ? '' : ` (${event.cause})`;
     const isRepeated = event.kind === 'restart' && count > 1;
     const names = isStart(event) && name !== undefined && !isRepeated ? [name] : [];

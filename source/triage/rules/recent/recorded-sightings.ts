@@ -1,12 +1,12 @@
 /** Sightings of runs and terms from the supervisors, etcd's log and the WAL. */
 
-import type { PodRun } from '../../../host/containers/pod-runs.js';
 import { findValue } from '../../../host/probe-result.js';
 import { toMemberBits } from '../../../keyspace/history/timeline/narrow-by-starts.js';
 import type { Timeline } from '../../../keyspace/history/timeline/timeline.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { listStatuses, memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
+import type { ControlPlanePod } from '../../evidence/kubernetes/upgrade/evidence.js';
 import { describeRecordedEnd, findContainerEnd, type LoggedLeader } from '../../evidence/logs/runs.js';
 import { findClockAheadMs } from './probed-sightings.js';
 import { keyOf, type SeenRun, type SeenTerm, type Sightings } from './sightings.js';
@@ -57,11 +57,7 @@ export function seeHostRecord(evidence: ClusterEvidence): Sightings {
 }
 
 /** The last run of a master's static pod that has ended, from its mirror pod. Times are on that master's clock. */
-export interface MirroredEnd {
-  readonly program: string;
-  readonly node: string;
-  readonly lastRun?: PodRun | undefined;
-}
+export type MirroredEnd = Pick<ControlPlanePod, 'program' | 'node' | 'lastRun'>;
 
 /** kubeadm names a member after its node. */
 export function seeMirrorPods(pods: readonly MirroredEnd[], { members }: ClusterEvidence): Sightings {

@@ -5,6 +5,7 @@ import {
   type StoredBackup,
 } from '../../../../etcd/backup-store/list-backups.js';
 import { openStore } from '../../../../etcd/backup-store/open-store.js';
+import type { Environment } from '../../../../etcd/connect/flags.js';
 import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
 import type { Bucket, ListedObject } from '../../../../etcd/s3/bucket.js';
 import { formatS3Url } from '../../../../etcd/s3/location.js';
@@ -27,8 +28,6 @@ import { findGoodBackup } from './find-good-backup.js';
 import type { KnownStore } from './known-stores.js';
 import { findThreats } from './lifecycle-threats.js';
 import { type ObjectPorts, readClusterUid, readSystemData } from './system-objects.js';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 export interface StorePorts extends ObjectPorts {
   readonly environment: Environment;

@@ -24,7 +24,7 @@ import { findSilentNodes } from '../../../evidence/kubernetes/node-lifecycle.js'
 import { type ApiAccess, readApiAccess } from '../host/api-server/access.js';
 import { getAuthorized, isDenied } from '../host/api-server/readiness.js';
 import { type HostProbeOptions, type KubernetesHost, readKubernetesHost } from '../host/read-host.js';
-import type { Reply } from '../host/request.js';
+import { addTimeout, type Reply } from '../host/request.js';
 
 type Ports = Pick<HostProbeOptions, 'timeoutMs' | 'signal'>;
 
@@ -143,15 +143,10 @@ const requestReadyz = (
   isBrief = false,
   name = at.address,
 ) =>
-  getAuthorized(
-    { ...access, ...at },
-    '/readyz',
-    AbortSignal.any([ports.signal, AbortSignal.timeout(scaleTimeout(ports.timeoutMs))]),
-    {
-      expectedName: name,
-      hides: isBrief ? null : 'endpoint',
-    },
-  );
+  getAuthorized({ ...access, ...at }, '/readyz', addTimeout(ports.signal, ports.timeoutMs), {
+    expectedName: name,
+    hides: isBrief ? null : 'endpoint',
+  });
 
 /** The master leases in etcd have no port, so all API servers are assumed to use the same port as this host's. */
 async function listReadyServers(

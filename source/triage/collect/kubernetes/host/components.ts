@@ -11,7 +11,6 @@ import { quoteLine } from '../../../../host/logs/quote.js';
 import { findRuns, keepsRestarting, type Run } from '../../../../host/logs/runs.js';
 import { formatEndpoint } from '../../../../host/network/address-syntax.js';
 import { isLocal } from '../../../../host/network/local-address.js';
-import { scaleTimeout } from '../../../../host/probe-budget.js';
 import { readUnitSources } from '../../../../host/systemd/read-unit.js';
 import { readUnitActivity } from '../../../../host/units.js';
 import { findYamlValue, textOf } from '../../../../host/yaml/yaml-value.js';
@@ -20,7 +19,7 @@ import { findUnit, leaseTakeoverMs } from '../../../evidence/kubernetes/host-sta
 import { findRelevantError, findRepeatedError } from '../../logs/repeated-error.js';
 import { findMemoryKill } from './memory-kill.js';
 import type { HostProbeOptions, KubernetesHost } from './read-host.js';
-import { sendRequest } from './request.js';
+import { addTimeout, sendRequest } from './request.js';
 
 const defaultPorts = { 'kube-controller-manager': 10_257, 'kube-scheduler': 10_259 } as const;
 const healthTimeoutMs = 2_000;
@@ -155,9 +154,9 @@ async function probeHealth(
   const endpoint = formatEndpoint(address, port);
   const [scheme, hides] =
     program === 'kubelet' ? (['http', 'host'] as const) : (['https', 'controllers'] as const);
-  const timeout = AbortSignal.timeout(scaleTimeout(Math.min(healthTimeoutMs, ports.timeoutMs)));
+  const signal = addTimeout(ports.signal, Math.min(healthTimeoutMs, ports.timeoutMs));
   // These programs sign their own certificates, and the request has no credentials.
-  const options = { rejectUnauthorized: false, hides, signal: AbortSignal.any([ports.signal, timeout]) };
+  const options = { rejectUnauthorized: false, hides, signal };
   const reply = await sendRequest(new URL(`${scheme}://${endpoint}/healthz`), options);
   if ('status' in reply) {
     const message = reply.body.match(/^\[-\].*/gmu)?.join(', ') ?? reply.body;

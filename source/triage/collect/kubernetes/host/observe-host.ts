@@ -11,16 +11,13 @@ import { findPodNetworkFault } from './pod-network.js';
 import type { HostProbeOptions, KubernetesHost } from './read-host.js';
 import { tryKubeconfigs } from './try-kubeconfigs.js';
 
+export type LiveHostEvidence = Pick<
+  KubernetesEvidence,
+  'components' | 'kubeconfigs' | 'keyFaults' | 'firewalls' | 'podNetworkFault' | 'hostUpgrade'
+>;
+
 /** Checks the components, kubeconfigs, keys, kernel settings and upgrade of a kubeadm host, or the units of a master. */
-export async function observeHost(
-  own: KubernetesHost,
-  ports: HostProbeOptions,
-): Promise<
-  Pick<
-    KubernetesEvidence,
-    'components' | 'kubeconfigs' | 'keyFaults' | 'firewalls' | 'podNetworkFault' | 'hostUpgrade'
-  >
-> {
+export async function observeHost(own: KubernetesHost, ports: HostProbeOptions): Promise<LiveHostEvidence> {
   // Files on a mounted disk may belong to another machine.
   const isOwnRoot = await isThisMachine(own.files);
   if (own.evidence.node === undefined) {

@@ -42,6 +42,10 @@ export async function sendRequest(
   return { code, isBlocked };
 }
 
+/** Returns a signal that also ends after the timeout of a probe, which begins now. */
+export const addTimeout = (signal: AbortSignal, timeoutMs: number): AbortSignal =>
+  AbortSignal.any([signal, AbortSignal.timeout(scaleTimeout(timeoutMs))]);
+
 export const isCertificateError = (code: string): boolean =>
   /CERT|SIGNATURE/u.test(code) && !code.startsWith('ERR_');
 
@@ -59,7 +63,7 @@ export function openKubeconfig(
   if (!ca || !cert || !key || hasProxy || !server.startsWith('https://')) {
     return undefined;
   }
-  const signal = AbortSignal.any([ports.signal, AbortSignal.timeout(scaleTimeout(ports.timeoutMs))]);
+  const signal = addTimeout(ports.signal, ports.timeoutMs);
   return (path) =>
     sendRequest(new URL(server.replace(/\/$/u, '') + path), {
       ca,

@@ -67,7 +67,7 @@ function findEndpoint(program: HostProgram | undefined): ApiEndpoint | undefined
 }
 
 function parseServer(server = ''): readonly ApiEndpoint[] {
-  const url = URL.canParse(server) ? new URL(server) : undefined;
-  const address = url === undefined ? '' : hostOf(url);
+  const url = URL.parse(server);
+  const address = url === null ? '' : hostOf(url);
   return isIP(address) !== 0 || address === 'localhost' ? [{ address, port: Number(url?.port || 443) }] : [];
 }

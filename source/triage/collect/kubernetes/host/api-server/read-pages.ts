@@ -4,10 +4,9 @@ import type { HostFiles } from '../../../../../host/host-files.js';
 import { HostReader } from '../../../../../host/host-reader.js';
 import { formatEndpoint } from '../../../../../host/network/address-syntax.js';
 import { isLocal } from '../../../../../host/network/local-address.js';
-import { scaleTimeout } from '../../../../../host/probe-budget.js';
 import { isThisMachine } from '../../../../../host/programs.js';
 import { readKubernetesHost } from '../read-host.js';
-import { sendRequest } from '../request.js';
+import { addTimeout, sendRequest } from '../request.js';
 import { type ApiAccess, readApiAccess } from './access.js';
 import { buildTlsOptions, isDenied } from './readiness.js';
 
@@ -47,7 +46,7 @@ function createPageReader(access: ApiAccess, cancel: AbortSignal): ReadPage {
   let first = 0;
   const readPage: ReadPage = async (path) => {
     const url = new URL(origin + path);
-    const signal = AbortSignal.any([cancel, AbortSignal.timeout(scaleTimeout(timeoutMs))]);
+    const signal = addTimeout(cancel, timeoutMs);
     const options = { ...buildTlsOptions(access), ...access.clients[first], signal };
     const reply = await sendRequest(url, options, pageLengthMax);
     const name = origin + url.pathname;

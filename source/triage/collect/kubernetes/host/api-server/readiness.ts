@@ -6,9 +6,8 @@
 import { quoteLine } from '../../../../../host/logs/quote.js';
 import { formatEndpoint, isLoopback } from '../../../../../host/network/address-syntax.js';
 import { isLocal } from '../../../../../host/network/local-address.js';
-import { scaleTimeout } from '../../../../../host/probe-budget.js';
 import type { Readiness } from '../../../../evidence/kubernetes/evidence.js';
-import { isCertificateError, type Reply, type SendOptions, sendRequest } from '../request.js';
+import { addTimeout, isCertificateError, type Reply, type SendOptions, sendRequest } from '../request.js';
 import type { ApiAccess } from './access.js';
 
 /** @param isOwnRoot false when the files are on a mounted disk, whose host may be another machine */
@@ -24,7 +23,7 @@ export async function probeReadiness(
     return { kind: 'unchecked', reason: `${foreign} is not an address of this machine` };
   }
   const endpoint = formatEndpoint(address, port);
-  const signal = AbortSignal.any([cancel, AbortSignal.timeout(scaleTimeout(timeoutMs))]);
+  const signal = addTimeout(cancel, timeoutMs);
   const readiness = await requestReadiness(access, endpoint, signal);
   cancel.throwIfAborted();
   // A container with the host's files has a loopback address of its own.
