@@ -8,7 +8,6 @@ export { listBalancerSteps } from './rules/kubernetes/endpoint.js';
 export { listCopyMoves } from './rules/kubernetes/host/manifest-copies.js';
 export { adviseOnType, saveBefore } from './rules/kubernetes/storage/versions.js';
 export { adviseOnCause, describeCorrection } from './rules/start/correction.js';
-export { describeConditionalStart } from './rules/start/first-start.js';
 export {
   adviseNearerLeader,
   explainDataGap,
@@ -19,7 +18,12 @@ export {
 } from './rules/steps/advised-commands.js';
 export { describeWrongClusterRisk, keepOwnDataSteps } from './rules/steps/keep-own-data.js';
 export { renewAuthorities } from './rules/steps/kubeadm-commands.js';
-export { commandsOf, listSafeStartCommands, listWalMoveCommands } from './rules/steps/member-commands.js';
+export {
+  commandsOf,
+  describeConditionalStart,
+  listSafeStartCommands,
+  listWalMoveCommands,
+} from './rules/steps/member-commands.js';
 export { adviseUnmount, explainAbsentMounts } from './rules/steps/mounts.js';
 export { adviseOnMove } from './rules/steps/move-obstacle.js';
 export {
@@ -29,9 +33,9 @@ export {
   listStepsWithoutQuorum,
   notCovered,
   type PodStep,
+  planPortForwards,
   replacePodCommand,
 } from './rules/steps/pods.js';
-export { planPortForwards } from './rules/steps/port-forwards.js';
 export { explainWipe } from './rules/steps/prevent-wipe.js';
 export { nameSnapshot, saveSideCommand } from './rules/steps/save-side.js';
 export { needsStop } from './rules/steps/stop-first.js';

@@ -6,8 +6,11 @@ export {
   examineOpenFiles,
 } from './collect/configuration/examine-configuration.js';
 export { type Member, readMember } from './collect/configuration/member.js';
-export { findMentions, listEtcdFiles } from './collect/configuration/network/address-mentions.js';
-export { listLostAddresses } from './collect/configuration/network/lost-addresses.js';
+export {
+  findMentions,
+  listEtcdFiles,
+  listLostAddresses,
+} from './collect/configuration/network/lost-addresses.js';
 export { surveyData } from './collect/data-directories/newer-data.js';
 export { readDisks } from './collect/disk/data-disk.js';
 export { recordAwaitedMembers } from './collect/membership/awaited-members.js';

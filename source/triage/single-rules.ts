@@ -5,7 +5,7 @@ export { judgeApplyLag, judgeRaftLag } from './rules/cluster/lag.js';
 export { judgeEndpoints } from './rules/cluster/members.js';
 export { judgeSameCluster } from './rules/data-directories/same-cluster.js';
 export { findMountFault } from './rules/disk/mount-fault.js';
-export { reportClock } from './rules/host/clock-problem.js';
+export { reportClock } from './rules/host/clock.js';
 export { etcdRules } from './rules/judge-etcd.js';
 export { bypassRule } from './rules/kubernetes/bypass.js';
 export { findWrongEtcdServers } from './rules/kubernetes/host/etcd-servers.js';

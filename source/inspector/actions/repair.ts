@@ -3,7 +3,7 @@
 import { failedChecks, listAcceptingFlags, type MaintenancePlan } from '../../actions/plans/plan.js';
 import { capitalize } from '../../base/text/sentence.js';
 import { editProse } from '../../messages/message.js';
-import { canRepairHost } from '../../triage/evidence/host/repairable-host.js';
+import { canRepairHost } from '../../triage/evidence/host/own-member.js';
 import { replacedText } from '../state/session.js';
 import { step } from '../state/step.js';
 import { type ActionsDialog, createConfirmation, type WaysDialog } from './dialog.js';

@@ -2,12 +2,11 @@
 
 import { safeText } from '../../base/text/safe-text.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
-import type { Part, Text } from '../../messages/message.js';
-import { isCommand, joinTexts, listParts, message } from '../../messages/message.js';
+import { isCommand, joinTexts, listParts, message, type Part, type Text } from '../../messages/message.js';
 import { isRepairCommand, nameExaminedCommand, type TypedCommand } from '../../messages/typed-command.js';
 import { isDefragmenting } from '../../triage/evidence/cluster/defragmentation.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { canRepairHost } from '../../triage/evidence/host/repairable-host.js';
+import { canRepairHost } from '../../triage/evidence/host/own-member.js';
 import type { Finding } from '../../triage/result/finding.js';
 import {
   findFindingKey,
@@ -17,8 +16,12 @@ import {
   findTableCommand,
 } from '../../triage/result/finding-targets.js';
 import type { KubernetesCheck } from '../../triage/result/kubernetes-check.js';
-import type { AdviceItem, RepairAdvice } from '../../triage/result/repair-advice.js';
-import { findOwnChoiceFlag, isOfOtherHosts } from '../../triage/result/repair-advice.js';
+import {
+  type AdviceItem,
+  findOwnChoiceFlag,
+  isOfOtherHosts,
+  type RepairAdvice,
+} from '../../triage/result/repair-advice.js';
 
 /** The diagnosis that a pane shows. */
 export interface FindingContext {

@@ -26,7 +26,7 @@ import { sameClusterRule } from './data-directories/same-cluster.js';
 import { diskSpaceRule } from './disk/disk-space.js';
 import { diskSpeedRule } from './disk/disk-speed.js';
 import { putMountFirst } from './disk/mount-fault.js';
-import { adviseClockFirst } from './host/clock-problem.js';
+import { adviseClockFirst } from './host/clock.js';
 import { chooseLink, joinLocalFindings } from './host/local-members.js';
 import { findFaults, judgeLink } from './link.js';
 import { consensusLink } from './links/consensus.js';

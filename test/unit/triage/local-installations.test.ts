@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
-import { addResults } from '../../../source/triage/collect/host/each-installation.js';
-import { addHostReport, type HostReport } from '../../../source/triage/collect/host/host-report.js';
+import {
+  addHostReport,
+  addResults,
+  type HostReport,
+} from '../../../source/triage/collect/host/host-report.js';
 import { probes } from '../../../source/triage/collect/probe-list.js';
 import { addStartEvidence } from '../../../source/triage/collect/start/add-start.js';
 import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';

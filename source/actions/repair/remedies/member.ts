@@ -26,7 +26,7 @@ import {
   listNames,
   nameSide,
 } from '../../../triage/evidence/split-brain/sides.js';
-import { describeJoinObstacle, listWorkingVoters } from '../../../triage/evidence/start/join-obstacle.js';
+import { describeJoinObstacle, listWorkingVoters } from '../../../triage/evidence/start/member-list.js';
 import { type FindRemedy, type Refusal, type Remedy, type RemedyContext, refuse } from '../remedy.js';
 import {
   buildJoinCommand,

@@ -33,8 +33,7 @@ import {
 } from '../../../triage/evidence/host/down-member.js';
 import { findLocal, findMemberOnHost, findServingOnHost } from '../../../triage/evidence/host/own-member.js';
 import { needsReplacementData } from '../../../triage/evidence/start/cause.js';
-import { awaitsFirstStart } from '../../../triage/evidence/start/first-start.js';
-import { describeDataElsewhere } from '../../../triage/evidence/start/start-doubt.js';
+import { awaitsFirstStart, describeDataElsewhere } from '../../../triage/evidence/start/start-doubt.js';
 import { readJournal } from '../journal.js';
 import {
   type FindRemedy,

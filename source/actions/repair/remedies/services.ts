@@ -26,7 +26,7 @@ import {
 import { findHostEtcd, findLocal } from '../../../triage/evidence/host/own-member.js';
 import { isFrozenOrBlocked, type StartCause } from '../../../triage/evidence/start/cause.js';
 import type { CauseId } from '../../../triage/evidence/start/cause-ids.js';
-import { canJoinByStart } from '../../../triage/evidence/start/first-start.js';
+import { canJoinByStart } from '../../../triage/evidence/start/start-doubt.js';
 import type { Finding } from '../../../triage/result/finding.js';
 import { hasChoice } from '../choices.js';
 import type { Condition, FindRemedy, Remedy, RemedyContext, RemedyStep } from '../remedy.js';

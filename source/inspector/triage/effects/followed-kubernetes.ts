@@ -6,7 +6,7 @@ import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
 import { buildKubernetesJudgement } from '../../../triage/diagnose.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { formatFacts } from '../../../triage/evidence/facts.js';
-import { isHostOfCluster } from '../../../triage/evidence/host/repairable-host.js';
+import { isHostOfCluster } from '../../../triage/evidence/host/own-member.js';
 import { findClusterTime } from '../../../triage/evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence } from '../../../triage/evidence/kubernetes/evidence.js';
 import { isHostApiServerDown } from '../../../triage/evidence/kubernetes/host-state.js';

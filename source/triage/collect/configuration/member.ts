@@ -1,24 +1,28 @@
+/** The input and the result of every check in this folder. */
+
 import type { ClusterMember } from '../../../../node-core/formats/membership/member-json.js';
 import { errorCode } from '../../../../node-core/shared/disk-error.js';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { isTrue } from '../../../../node-core/shared/go-boolean.js';
 import { locateWal } from '../../../../node-core/shared/wal-location.js';
 import { findMemberSetup } from '../../../etcd/connect/discovery/discover.js';
+import { readHostData } from '../../../etcd/connect/members/read-members.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { sameOnHost } from '../../../host/host-path.js';
 import { type HostView, readHostView } from '../../../host/host-view.js';
-import type { MemberSetup } from '../../../host/launch.js';
+import type { MemberSetup, VolumeMount } from '../../../host/launch.js';
 import type { StoredCluster } from '../../../host/member-data/stored-cluster.js';
 import { type FlagUrl, parseUrls } from '../../../host/network/flag-urls.js';
+import { findValue } from '../../../host/probe-result.js';
 import { readVersion } from '../../../host/program-version.js';
+import { isWithin, resolveLinks } from '../../../host/resolve-links.js';
 import { readSources } from '../../../host/setting-sources.js';
 import type { ConfiguredMember } from '../../evidence/configuration/member.js';
-import { findValue } from '../../../host/probe-result.js';
-import { readHostData } from '../../../etcd/connect/members/read-members.js';
+import type { StartCause } from '../../evidence/start/cause.js';
 
-/** The configuration of this host's member, which is the input of all checks in this folder. */
+/** The configuration of this host's member. */
 export interface Member extends ConfiguredMember {
   readonly host: HostFiles;
   readonly nowMs: number;
@@ -128,3 +132,42 @@ export function listListeners(member: Member): readonly FlagUrl[] {
   );
   return [...given, ...(settings.has('listen-peer-urls') ? [] : derived)];
 }
+
+/** A cause, or a text that says what was not checked and why. */
+export type Result = StartCause | string;
+
+/** Undefined stands for a part of a check that has found nothing. */
+export type Results = readonly (Result | undefined)[];
+
+export const isResult = (value: Result | object | undefined): value is Result =>
+  typeof value === 'string' || (value !== undefined && 'concerns' in value);
+
+const defineCause =
+  (concerns: StartCause['concerns']) =>
+  (id: StartCause['id'], parts: Omit<StartCause, 'id' | 'concerns'>): StartCause => ({
+    id,
+    concerns,
+    ...parts,
+  });
+
+export const configurationCause = defineCause('configuration');
+export const hostCause = defineCause('host');
+
+/** The innermost volume that holds a path of the container. */
+export function findVolume({ launch }: Member, inside: string): VolumeMount | undefined {
+  const holding = launch?.mounts?.filter((mount) => isWithin(inside, mount.inside));
+  return holding?.toSorted((one, other) => other.inside.length - one.inside.length)[0];
+}
+
+/** True for a path that a pod with volumes does not get from any of them. */
+export const lacksVolume = (member: Member, inside: string): boolean =>
+  inside.startsWith('/') &&
+  (member.launch?.mounts?.length ?? 0) > 0 &&
+  findVolume(member, inside) === undefined;
+
+/** Resolves the symbolic links in each path of the host that is known. */
+export const resolvePaths = (
+  { host }: Member,
+  paths: readonly (string | undefined)[],
+): Promise<readonly string[]> =>
+  Promise.all(paths.flatMap((path) => (path === undefined ? [] : resolveLinks(host, path))));

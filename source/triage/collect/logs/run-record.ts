@@ -1,17 +1,20 @@
 /** Joins etcd's log with the records of systemd and containerd. */
 
+import { parseHexId } from '../../../../node-core/shared/hex-id.js';
 import { hourMs } from '../../../base/text/quantities.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { type PodRun, readPodRuns } from '../../../host/containers/pod-runs.js';
 import { ignoreFailedReads } from '../../../host/failed-reads.js';
 import type { HostFiles } from '../../../host/host-files.js';
+import type { Entry } from '../../../host/logs/entry.js';
 import { findRuns, isServing, type Run } from '../../../host/logs/runs.js';
 import { ignoreGaps } from '../../../host/probe-budget.js';
 import { buildProbeFailure, type ProbeResult } from '../../../host/probe-result.js';
 import { readLoadedState } from '../../../host/systemd/loaded-state.js';
 import {
   findContainerEnd,
+  type LoggedLeader,
   type RecordedEnd,
   type RecordedRun,
   type RecordedUnit,
@@ -19,7 +22,6 @@ import {
 } from '../../evidence/logs/runs.js';
 import { readEtcdLog } from './etcd-log.js';
 import { findOomKill } from './kernel-log.js';
-import { readLeaderLines } from './leader-lines.js';
 
 /** Works whether etcd runs or not. */
 export async function readRunRecord(
@@ -129,4 +131,44 @@ function findEnd(
     return { reason: 'exit', code: end.code };
   }
   return ofContainer ?? (fatal && { reason: 'fatal-error' });
+}
+
+// Source: node.go and raft.go of etcd-io/raft. The patterns match whole lines, because other lines quote requests.
+const raftPrefix = /^raft\S+ \S+ INFO: /u;
+const leaderLine =
+  /^raft\.node: ([\da-f]+) (?:(?:elected leader|changed leader from \w+ to) ([\da-f]+)|lost leader \w+) at term (\d{1,15})$/u;
+const voteLine =
+  /^[\da-f]+ (?:became candidate|\[logterm: [^\]]*\] (?:cast MsgVote for|rejected MsgVote from) \w+ \[[^\]]*\]) at term (\d{1,15})$/u;
+
+/** A candidate that was cut off learns the result of its term much later. */
+const electionMaxMs = 5_000;
+
+/**
+ * Reads from Raft's lines which leaders a member has seen.
+ * @param endMs the last sign of the run
+ */
+function readLeaderLines(
+  entries: readonly Entry[],
+  endMs: number,
+): Pick<RecordedRun, 'memberId' | 'leaders'> {
+  const votesMs = new Map<number, number>();
+  const changes: (Omit<LoggedLeader, 'id' | 'toMs'> & { readonly id: bigint | undefined })[] = [];
+  let memberId: bigint | undefined;
+  for (const { message, atMs } of entries) {
+    const text = message.replace(raftPrefix, '');
+    const [, votedTerm] = voteLine.exec(text) ?? [];
+    const [, own, leader, term] = leaderLine.exec(text) ?? [];
+    if (atMs !== undefined && votedTerm !== undefined) {
+      votesMs.set(Number(votedTerm), atMs);
+    }
+    if (atMs !== undefined && own !== undefined) {
+      memberId = parseHexId(own);
+      const hasVoted = leader === own || atMs - (votesMs.get(Number(term)) ?? 0) < electionMaxMs;
+      changes.push({ id: parseHexId(leader), term: Number(term), fromMs: atMs, hasVoted });
+    }
+  }
+  const leaders = changes.flatMap(({ id, ...change }, index) =>
+    id === undefined ? [] : { ...change, id, toMs: changes[index + 1]?.fromMs ?? endMs },
+  );
+  return { memberId, leaders };
 }

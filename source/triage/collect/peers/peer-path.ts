@@ -26,7 +26,7 @@ import { isUnstarted } from '../../evidence/cluster/responding-members.js';
 import { findDownMember, isListComplete } from '../../evidence/host/down-member.js';
 import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { BrokenPath, PathFault, PeerPaths, UnreachedMember } from '../../evidence/peers/evidence.js';
-import { listWorkingVoters } from '../../evidence/start/join-obstacle.js';
+import { listWorkingVoters } from '../../evidence/start/member-list.js';
 import { listListeners, type Member, readMember } from '../configuration/member.js';
 import { findDialErrors, findRejectedCallers, isProxyError } from './dial-errors.js';
 import { findInboundFault } from './inbound-path.js';

@@ -5,7 +5,7 @@ import { locateWord } from '../../../host/setting-sources.js';
 import type { Variables } from '../../../host/shell-words.js';
 import type { PeerProxy } from '../../evidence/peers/evidence.js';
 import type { Member } from '../configuration/member.js';
-import { findListeningProcess } from '../configuration/process/listening-process.js';
+import { findListeningProcess } from '../configuration/process/holders.js';
 
 /** Finds the proxy for a peer URL in the environment of etcd's process, or else in the files that start it. */
 export async function findPeerProxy(member: Member, url: string): Promise<PeerProxy | undefined> {

@@ -1,9 +1,11 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { findRuns } from '../../../host/logs/runs.js';
 import { observeOrDefault } from '../../../host/observe.js';
-import type { Examination, LastRun } from '../../evidence/start/cause.js';
+import { findLogLine } from '../../evidence/facts.js';
+import type { Examination, LastRun, StartCause } from '../../evidence/start/cause.js';
 import { describeLastRun, findEtcdCauses } from '../logs/etcd-causes.js';
 import { readEtcdLog } from '../logs/etcd-log.js';
 import { dropUnreadCauses } from './drop-unread-causes.js';
@@ -33,5 +35,32 @@ export async function examineLogs(
     causes: [...own, ...below.causes],
     unchecked: [...unread, ...below.unchecked].map((text) => safeText(text)),
     lastRun: describeLastRun(runs),
+  };
+}
+
+/** Corrects a logged denial that concerns the parent of the wal-dir, and not the data directory (etcd: wal.Create). */
+export function explainWalCreation(logged: StartCause): StartCause {
+  const wal = /mkdir (\/[^:]+)\.tmp: permission denied/u.exec(findLogLine(logged.evidence))?.[1];
+  return wal === undefined || wal.endsWith('/member/wal') || logged.concerns !== 'host'
+    ? logged
+    : {
+        ...logged,
+        title: 'it may not write to the parent of its wal-dir',
+        details: { kind: 'wal-parent', wal },
+      };
+}
+
+/** Corrects systemd's status 200/CHDIR, whose message names the program and not the directory that is at fault. */
+export function explainWorkingDirectory(logged: StartCause, etcd: HostEtcd): StartCause {
+  const { unit } = supervisorOf(etcd);
+  const line = findLogLine(logged.evidence);
+  if (unit === undefined || logged.concerns !== 'host' || !line.includes('at step CHDIR')) {
+    return logged;
+  }
+  const isMissing = line.includes('No such file or directory');
+  return {
+    ...logged,
+    title: `the WorkingDirectory of its unit ${isMissing ? 'is missing' : 'cannot be entered'}`,
+    details: { kind: 'working-directory', unit, isMissing },
   };
 }

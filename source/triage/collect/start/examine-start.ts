@@ -5,7 +5,7 @@ import { dropPeriod } from '../../../base/text/sentence.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { type HostFiles, machineHostFiles } from '../../../host/host-files.js';
 import { findSecondWal } from '../../../host/member-data/second-wal.js';
-import { chainFacts, mapObservations } from '../../evidence/facts.js';
+import { chainFacts, findLogLine, mapObservations } from '../../evidence/facts.js';
 import {
   type Examination,
   isOfCertificate,
@@ -13,19 +13,17 @@ import {
   needsReplacementData,
   type StartCause,
 } from '../../evidence/start/cause.js';
+import type { CauseId } from '../../evidence/start/cause-ids.js';
 import { createUnknownCause } from '../../evidence/start/last-lines.js';
 import { checkWitnesses, type Dismissal, describeDismissal } from '../../evidence/start/witness.js';
 import { examineConfiguration } from '../configuration/examine-configuration.js';
 import type { ExaminationTask, ExaminedStart } from '../host/host-report.js';
 import { findAbortedFileSystem } from '../logs/kernel-log.js';
-import { blameIgnoredKeys } from './blame-ignored-keys.js';
 import { examineData } from './data/examine-data.js';
 import { examineDisk } from './examine-disk.js';
-import { examineLogs } from './examine-logs.js';
+import { examineLogs, explainWalCreation, explainWorkingDirectory } from './examine-logs.js';
 import { readFileFacts } from './file-facts.js';
 import { adviceMaxMs, proveParkedManifest } from './prove-manifest.js';
-import { explainWalCreation } from './wal-creation.js';
-import { explainWorkingDirectory } from './working-directory.js';
 
 /**
  * Never rejects, and changes nothing.
@@ -233,3 +231,53 @@ const mayExplain = (cause: StartCause, line: StartCause): boolean =>
   (cause.concerns === 'data' && (line.concerns === 'data' || line.concerns === 'unknown')) ||
   (cause.id === 'unit-sandbox' && sandboxSymptoms.includes(line.id)) ||
   (isOfCertificate(cause) && isOfCertificate(line));
+
+/** The failures that follow if a flag, or a section of the configuration file, is not set. */
+const consequences: readonly (readonly [flags: RegExp, ids: readonly CauseId[]])[] = [
+  [/^(?:name|initial-cluster|initial-advertise-peer-urls)$/u, ['initial-cluster', 'member-list']],
+  [/^initial-cluster$/u, ['peers-unreachable']],
+  [/^(?:peer-)?(?:cert-file|key-file|auto-tls)$|-transport-security$/u, ['certificate-file']],
+  [/^peer-(?:trusted-ca-file|transport-security)$/u, ['certificate-authority']],
+  [/^listen-peer-urls$/u, ['no-quorum']],
+];
+
+function explains({ remark }: StartCause, { id, path, flags: cited, evidence }: StartCause): boolean {
+  const flag = remark?.unsetFlag;
+  if (flag === undefined) {
+    return false;
+  }
+  // These causes concern particular settings, which a check or etcd’s own message names.
+  return id === 'invalid-flag' ||
+    id === 'conflicting-flags' ||
+    (id === 'certificate-file' && path !== undefined)
+    ? [...(cited ?? []), ...findLogLine(evidence).split(/[^\w-]|--/u)].includes(flag)
+    : consequences.some(([flags, ids]) => flags.test(flag) && ids.includes(id));
+}
+
+/** Puts an ignored key in the place of the causes that it explains. The other keys stay remarks. */
+export function blameIgnoredKeys(
+  causes: readonly StartCause[],
+  remarks: readonly StartCause[] = [],
+): Pick<Examination, 'causes' | 'remarks'> {
+  const blamed = remarks.flatMap((key) => {
+    const cause = causes.find((each) => explains(key, each));
+    return cause === undefined
+      ? []
+      : {
+          ...key,
+          evidence: chainFacts(
+            key.evidence,
+            `. As a result, ${cause.title}: `,
+            mapObservations(cause.evidence, dropPeriod),
+          ),
+        };
+  });
+  // The cause about a directory has the same title as the remark about its key.
+  const rest = remarks.filter(
+    (key) => !causes.some((cause) => explains(key, cause) || cause.title === key.title),
+  );
+  return {
+    causes: [...blamed, ...causes.filter((cause) => !remarks.some((key) => explains(key, cause)))],
+    ...(rest.length > 0 && { remarks: rest }),
+  };
+}

@@ -16,7 +16,7 @@ import type { FactChecks, FileFact, Objection, Witness } from '../../evidence/st
 import { checkRole } from '../configuration/certificates/check-certificates.js';
 import { type Member, readMember } from '../configuration/member.js';
 
-export interface FileFacts {
+interface FileFacts {
   readonly checks: FactChecks<FileFact, StartCause>;
   readonly hasValidPeerCertificate: boolean;
 }

@@ -109,7 +109,7 @@ export interface FlagOccurrence {
   readonly isListItem: boolean;
 }
 
-export interface ShadowedVariable {
+interface ShadowedVariable {
   readonly variable: string;
   /** True if it has the value of its flag. */
   readonly isEqual: boolean;

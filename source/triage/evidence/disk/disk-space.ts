@@ -20,7 +20,7 @@ export const lacksInodes = ({ inodes }: DiskEvidence): boolean => (inodes?.free 
  * The bytes that must stay free for etcd's own writes while a new file is written. A small file needs less, because it
  * is written quickly.
  */
-export const measureHeadroomBytes = (disk: DiskEvidence, fileBytes: number): number =>
+const measureHeadroomBytes = (disk: DiskEvidence, fileBytes: number): number =>
   Math.min(growthBytes(disk), Math.max(databaseStepBytes, fileBytes));
 
 /** Space for the copy that a defragmentation writes before it removes the old file, and for the writes meanwhile. */

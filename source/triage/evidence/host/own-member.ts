@@ -206,3 +206,10 @@ export function describeRepeatedError(evidence: ClusterEvidence): readonly strin
   const error = findValue(findLocal(evidence)?.log)?.repeatedError;
   return error === undefined ? [] : [`its log has ${error.count} × "${error.line}"`];
 }
+
+export const isHostOfCluster = (evidence: ClusterEvidence): boolean =>
+  evidence.host?.isSource === true || findHostEtcd(evidence) !== undefined;
+
+/** `repair` works only on the etcd that it finds on this host without endpoints. */
+export const canRepairHost = (evidence: ClusterEvidence): boolean =>
+  isHostOfCluster(evidence) && !findLocal(evidence)?.etcd?.isChosenByEndpoint;

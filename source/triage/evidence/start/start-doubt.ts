@@ -1,9 +1,11 @@
-/** Explains why a stopped member might start on the wrong data. Findings and the checks of plans share these texts. */
+/** Says whether a stopped member may start, or might start on the wrong data. Findings and the checks of plans share this. */
 
 import { formatList } from '../../../base/text/format-list.js';
 import { formatAge, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { OlderData } from '../../../etcd/snapshots/older-data.js';
+import type { Difference } from '../../../host/last-run/compare-pod.js';
+import type { ManifestProof } from '../../../host/last-run/last-run.js';
 import type { PlannedMount } from '../../../host/mount-tables.js';
 import { findFailure, findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, NewerData } from '../cluster/evidence.js';
@@ -12,6 +14,7 @@ import { formatFacts } from '../facts.js';
 import type { DownMember } from '../host/down-member.js';
 import { findLocal } from '../host/own-member.js';
 import { isMisdirected } from './cause.js';
+import { isSetToJoin } from './member-list.js';
 
 export const describeDirectory = ({ path, revision, writtenAtMs }: OlderData, nowMs: number): string =>
   `${safeText(path)} (revision ${formatNumber(revision)}, last write ${formatAge(nowMs - writtenAtMs)} ago)`;
@@ -66,4 +69,56 @@ export function listStartDoubts(evidence: ClusterEvidence, down: DownMember | un
     ...(newerData.length === 0 ? [] : [explainNewerData(newerData, evidence.probedAtMs)]),
     ...(isUnread ? [explainUnreadData(directory)] : []),
   ];
+}
+
+/** True if the finding about this host's member has all the advice, so that no recovery is offered. */
+export const awaitsFirstStart = (down: DownMember | undefined): boolean =>
+  (down?.past === 'never-started' || down?.past === 'added') && down.causes.length > 0;
+
+/** With other settings, a start could bootstrap a second cluster. */
+export const canJoinByStart = ({ past, etcd, isRunning, manifestProof }: DownMember): boolean =>
+  past === 'added' &&
+  !isRunning &&
+  isSetToJoin(etcd) &&
+  etcd.forceNewClusterIn === undefined &&
+  mayAdviseMove(manifestProof);
+
+const shownMax = 6;
+
+const describeDifference = ({ field, inManifest = 'not set', inMirror = 'not set' }: Difference): string =>
+  inManifest === inMirror ? `${field} is different` : `${field} is ${inManifest}, and was ${inMirror}`;
+
+/**
+ * True if advice may print the command that moves a parked manifest back. Without a record of the last run (`unknown`),
+ * the advice prints the command and says that nothing proves the manifest.
+ */
+export const mayAdviseMove = (proof: ManifestProof | undefined): boolean =>
+  proof === undefined || proof.kind === 'proven' || proof.kind === 'unknown';
+
+/** Says why a file may not be the manifest that ran last. Undefined if it is proven. */
+export function describeManifestDoubt(
+  path: string,
+  program: string,
+  proof: ManifestProof,
+): string | undefined {
+  switch (proof.kind) {
+    case 'proven':
+      return undefined;
+    case 'differs': {
+      const { differences } = proof;
+      const more = differences.length > shownMax ? `; and ${differences.length - shownMax} more` : '';
+      return safeText(
+        `${path} differs from the last run of ${program}: ${differences.slice(0, shownMax).map(describeDifference).join('; ')}${more}`,
+      );
+    }
+    case 'superseded':
+      return safeText(
+        `${path} may be an old copy: the last run of ${program} on this host is not recorded in ${program === 'etcd' ? 'the data directory that this file names, so it may have used another directory' : 'the data of etcd'}`,
+      );
+    case 'unknown':
+    case 'unread':
+      return safeText(
+        `nothing proves that ${path} is the manifest with which ${program} ran last: ${proof.reason}`,
+      );
+  }
 }

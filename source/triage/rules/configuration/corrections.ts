@@ -3,13 +3,12 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { mapProse } from '../../../messages/message.js';
 import type { ConfigurationDetails } from '../../evidence/configuration/details.js';
 import { listSteps } from '../../result/finding.js';
-import type { CauseAdvice } from '../start/cause-advice.js';
+import type { Adviser, CauseAdvice, CorrectionTable } from '../start/cause-advice.js';
 import { certificateCorrections } from './corrections/certificates.js';
 import { fileCorrections } from './corrections/files.js';
 import { flagCorrections } from './corrections/flags.js';
 import { networkCorrections } from './corrections/network.js';
 import { processCorrections } from './corrections/process.js';
-import type { Adviser, CorrectionTable } from './corrections/table.js';
 
 const corrections: CorrectionTable<ConfigurationDetails> = {
   ...certificateCorrections,

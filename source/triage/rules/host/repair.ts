@@ -2,7 +2,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
-import { isHostOfCluster } from '../../evidence/host/repairable-host.js';
+import { isHostOfCluster } from '../../evidence/host/own-member.js';
 import { defineRule, reportUnknown, type Verdict } from '../rule.js';
 
 export const repairRule = defineRule('repair', 'processes', ['repair-unfinished'], judgeRepair, {

@@ -10,7 +10,7 @@ import {
   type TriageExitCode,
   worstKubernetesSeverity,
 } from '../../result/severity.js';
-import { adviseClockFirst } from '../host/clock-problem.js';
+import { adviseClockFirst } from '../host/clock.js';
 import { findFaults, judgeLink } from '../link.js';
 import { type CodeOf, runRule } from '../rule.js';
 import { addKubectlTarget } from '../steps/kubectl-target.js';

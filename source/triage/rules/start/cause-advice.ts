@@ -1,6 +1,7 @@
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { RemedyStep } from '../../../etcd/distributions/steps/remedy-step.js';
 import type { TypedCommand } from '../../../messages/typed-command.js';
-import type { Advice } from '../../result/finding.js';
+import type { Advice, Steps } from '../../result/finding.js';
 
 /** The correction of a start cause, without the start that follows it. It has commands only if they are certainly right. */
 export interface CauseAdvice extends Advice {
@@ -17,3 +18,11 @@ export const correctBy = (steps: readonly RemedyStep[]) => ({
   steps,
   commands: steps.map(({ command }) => command),
 });
+
+export type Adviser<Details> =
+  Steps | ((details: Details, etcd: HostEtcd | undefined) => Steps | CauseAdvice);
+
+/** The correction for each kind of details. */
+export type CorrectionTable<Details extends { readonly kind: string }> = {
+  readonly [Kind in Details['kind']]: Adviser<Details & { readonly kind: Kind }>;
+};

@@ -42,17 +42,23 @@ import {
   listOwnPeerUrls,
 } from '../../evidence/host/own-member.js';
 import { isPending } from '../../evidence/start/cause.js';
-import { awaitsFirstStart } from '../../evidence/start/first-start.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
-import { describeManifestDoubt } from '../../evidence/start/manifest-doubt.js';
-import { describeDataElsewhere, listStartDoubts } from '../../evidence/start/start-doubt.js';
+import {
+  awaitsFirstStart,
+  describeDataElsewhere,
+  describeManifestDoubt,
+  listStartDoubts,
+} from '../../evidence/start/start-doubt.js';
 import { type Advice, joinSteps, listSteps } from '../../result/finding.js';
 import { addNote } from '../advice.js';
 import type { Verdict } from '../rule.js';
 import { describeReplacement, replacementCommand, suggestRecover } from '../steps/advised-commands.js';
 import { describeWrongClusterRisk } from '../steps/keep-own-data.js';
-import { describeFirstChecks, listSafeStartCommands } from '../steps/member-commands.js';
-import { describeConditionalStart } from './first-start.js';
+import {
+  describeConditionalStart,
+  describeFirstChecks,
+  listSafeStartCommands,
+} from '../steps/member-commands.js';
 
 const directoryOf = ({ etcd }: DownMember): string => safeText(etcd.dataDirectory ?? '');
 

@@ -46,10 +46,9 @@ import {
   type StartEvidence,
 } from '../../evidence/start/cause.js';
 import { type CauseId, causeIds } from '../../evidence/start/cause-ids.js';
-import { checkAgainstCluster } from '../../evidence/start/cluster-facts.js';
-import { canJoinByStart } from '../../evidence/start/first-start.js';
 import { describeLog } from '../../evidence/start/last-lines.js';
-import { listStartDoubts } from '../../evidence/start/start-doubt.js';
+import { checkAgainstCluster } from '../../evidence/start/select-causes.js';
+import { canJoinByStart, listStartDoubts } from '../../evidence/start/start-doubt.js';
 import { type Advice, wholeCluster } from '../../result/finding.js';
 import { rankLink } from '../../result/links.js';
 import { isProblem } from '../../result/severity.js';
@@ -59,7 +58,12 @@ import { findMountFault } from '../disk/mount-fault.js';
 import { judgePeerPaths } from '../peers/peer-paths.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { suggestRecover } from '../steps/advised-commands.js';
-import { commandsOf, listSafeStartCommands, listWalMoveCommands } from '../steps/member-commands.js';
+import {
+  commandsOf,
+  describeConditionalStart,
+  listSafeStartCommands,
+  listWalMoveCommands,
+} from '../steps/member-commands.js';
 import { afterStop, findMemberToStop } from '../steps/stop-first.js';
 import { findCauseLink } from './cause-link.js';
 import { adviseOnCause, describeCorrection, includesStart } from './correction.js';
@@ -70,7 +74,6 @@ import {
   suggestRejoin,
   suggestWithoutQuorum,
 } from './down-member.js';
-import { describeConditionalStart } from './first-start.js';
 
 export const startFailureRule = defineRule(
   'start-failure',

@@ -23,8 +23,7 @@ import {
 } from '../../evidence/host/down-member.js';
 import { findLocal } from '../../evidence/host/own-member.js';
 import { hasCorrection, isFrozenOrBlocked, isMisdirected } from '../../evidence/start/cause.js';
-import { canJoinByStart } from '../../evidence/start/first-start.js';
-import { listStartDoubts } from '../../evidence/start/start-doubt.js';
+import { canJoinByStart, listStartDoubts } from '../../evidence/start/start-doubt.js';
 import { type Advice, type Finding, listSteps } from '../../result/finding.js';
 import type { RuleId } from '../../result/rule-id.js';
 import { isProblem } from '../../result/severity.js';

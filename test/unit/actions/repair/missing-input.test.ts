@@ -13,7 +13,7 @@ import type { RemedyContext } from '../../../../source/actions/repair/remedy.js'
 import { findMember } from '../../../../source/etcd/connect/discovery/discover.js';
 import { formatForRoot } from '../../../../source/messages/command-text.js';
 import type { TypedCommand } from '../../../../source/messages/typed-command.js';
-import { examineAuthority } from '../../../../source/triage/collect/configuration/certificates/renewal.js';
+import { examineAuthority } from '../../../../source/triage/collect/configuration/certificates/acceptance.js';
 import { readMember } from '../../../../source/triage/collect/configuration/member.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import type { Finding } from '../../../../source/triage/result/finding.js';

@@ -12,7 +12,7 @@ import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/
 import { findStatefulSet } from '../../../../source/triage/evidence/host/own-member.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
 import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
-import { planPortForwards } from '../../../../source/triage/rules/steps/port-forwards.js';
+import { planPortForwards } from '../../../../source/triage/rules/steps/pods.js';
 import { printGuide, printScript } from '../../../support/printed-plans.js';
 import {
   clusterOf,

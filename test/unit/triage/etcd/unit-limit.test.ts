@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readHostRuns } from '../../../../source/triage/collect/host/host-runs.js';
+import { readHostRuns } from '../../../../source/triage/collect/host/host-checks.js';
 import { findLocal } from '../../../../source/triage/evidence/host/own-member.js';
 import { findEndingLimit } from '../../../../source/triage/evidence/logs/unit-limit.js';
 import { crashLoopRule } from '../../../../source/triage/rules/logs/crash-loop.js';

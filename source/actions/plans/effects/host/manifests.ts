@@ -14,7 +14,7 @@ import { findProgram } from '../../../../host/manifests/pod.js';
 import { describeGaps } from '../../../../host/probe-budget.js';
 import { directoryOf } from '../../../../host/shell-words.js';
 import { findRestartCost } from '../../../../triage/evidence/cluster/restart-cost.js';
-import { describeManifestDoubt } from '../../../../triage/evidence/start/manifest-doubt.js';
+import { describeManifestDoubt } from '../../../../triage/evidence/start/start-doubt.js';
 import { type ProofTask, proveManifest } from '../../../../triage/probe-host.js';
 import type { PlanCheck } from '../../plan.js';
 import { cautionCheck, doubtCheck, failCheck, passCheck, unreadCheck } from '../../plan-checks.js';

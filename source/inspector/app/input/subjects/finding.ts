@@ -1,4 +1,4 @@
-import { canRepairHost } from '../../../../triage/evidence/host/repairable-host.js';
+import { canRepairHost } from '../../../../triage/evidence/host/own-member.js';
 import { findHostLog, findObjectsView, findTableCommand } from '../../../../triage/result/finding-targets.js';
 import { chooseRepair } from '../../../components/finding-shortcuts.js';
 import type { Intent } from '../../../state/intent.js';

@@ -1,16 +1,33 @@
 /** Finds TLS settings with which etcd does not start, or with which its peers or clients refuse it. */
 
-import { parseChain, parseKey } from '../../../../host/credentials/go-pem.js';
+import { errorCode } from '../../../../../node-core/shared/disk-error.js';
+import { errorMessage } from '../../../../../node-core/shared/error-message.js';
+import { listBlocks, parseChain, parseKey } from '../../../../host/credentials/go-pem.js';
 import { findMatchingKey } from '../../../../host/credentials/keys.js';
 import type { FlagUrl } from '../../../../host/network/flag-urls.js';
+import { isWithin, resolveLinks } from '../../../../host/resolve-links.js';
 import { describeSetting } from '../../../../host/setting-sources.js';
-import type { CertificateDetails, PairFault } from '../../../evidence/configuration/details.js';
+import type {
+  CertificateDetails,
+  ConfigurationDetails,
+  PairFault,
+} from '../../../evidence/configuration/details.js';
+import { type Facts, listFacts } from '../../../evidence/facts.js';
 import type { StartCause } from '../../../evidence/start/cause.js';
-import { isEnabled, listListeners, type Member } from '../member.js';
-import { configurationCause, isResult, type Result, type Results } from '../result.js';
-import { type Authorities, checkAcceptance, type Identity, type Role } from './acceptance.js';
-import { examinePair } from './renewal.js';
-import { readTlsFile } from './tls-files.js';
+import { describeDenial, describeUser, findDenial, findEtcdUser, read } from '../files/permissions.js';
+import {
+  configurationCause,
+  findVolume,
+  isEnabled,
+  isResult,
+  lacksVolume,
+  listListeners,
+  type Member,
+  type Result,
+  type Results,
+  resolvePaths,
+} from '../member.js';
+import { type Authorities, checkAcceptance, examinePair, type Identity, type Role } from './acceptance.js';
 
 export async function checkCertificates(member: Member): Promise<Results> {
   return member.isLiteral
@@ -117,4 +134,70 @@ async function readAuthorities(member: Member, flag: string): Promise<Authoritie
         details: { kind: 'mixed-ca' },
       })
     : { path: file.path, certificates };
+}
+
+interface TlsFile {
+  /** On the host. */
+  readonly path: string;
+  readonly blocks: readonly string[];
+}
+
+/** Reads the file of a TLS setting as etcd does, or says why etcd could not. */
+async function readTlsFile(member: Member, flag: string): Promise<TlsFile | Result> {
+  const { host, settings, hostPath, sources, view, launch } = member;
+  const inside = settings.get(flag) ?? '';
+  const path = hostPath(inside);
+  const report = (title: string, detail: Facts, details: ConfigurationDetails) =>
+    configurationCause('certificate-file', {
+      title,
+      path,
+      flags: [flag],
+      evidence: listFacts(describeSetting(sources, flag), detail),
+      details,
+    });
+  const volume = findVolume(member, inside);
+  if (
+    !path.startsWith('/') ||
+    (volume !== undefined && volume.outside === undefined) ||
+    (launch?.image !== undefined && inside.startsWith('/etc/ssl/certs/'))
+  ) {
+    return `--${flag}: ${inside} is not known to be a file of the host`;
+  }
+  if (lacksVolume(member, inside) || (await isLinkedOutOfVolumes(member, inside))) {
+    return report(
+      `${inside} is not mounted into the pod`,
+      'no volumeMount has that file, or the target of its link',
+      { kind: 'file-outside-volumes' },
+    );
+  }
+  const user = await findEtcdUser(member);
+  const denial = typeof user === 'object' ? await findDenial(member, user, path, read) : undefined;
+  if (typeof user === 'object' && denial !== undefined) {
+    return report(
+      `${user.name} may not read ${path}`,
+      [await describeDenial(member, denial), describeUser(member, user)],
+      { kind: 'denied-tls-file', user: user.name, parent: denial.isParent ? denial.path : undefined },
+    );
+  }
+  try {
+    return { path, blocks: listBlocks(await host.read(path)) };
+  } catch (error) {
+    if (!view.hasAllFiles || !['ENOENT', 'ENOTDIR', 'EISDIR', 'ELOOP'].includes(errorCode(error) ?? '')) {
+      return `--${flag}: ${path} cannot be read (${errorCode(error) ?? errorMessage(error)})`;
+    }
+    const title = `${path} ${errorCode(error) === 'EISDIR' ? 'is not a file' : 'does not exist'}`;
+    return report(title, '', await examinePair(member, flag, { kind: 'missing-tls-file' }));
+  }
+}
+
+/** A container resolves a link among its own files. */
+async function isLinkedOutOfVolumes(member: Member, inside: string): Promise<boolean> {
+  const outside = findVolume(member, inside)?.outside;
+  if (outside === undefined) {
+    return false;
+  }
+  const target = await resolveLinks(member.host, member.hostPath(inside));
+  const volumes = (member.launch?.mounts ?? []).map((mount) => mount.outside);
+  const tops = await resolvePaths(member, volumes);
+  return !tops.some((top) => isWithin(target, top)) && lacksVolume(member, target);
 }

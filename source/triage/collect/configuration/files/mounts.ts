@@ -7,9 +7,16 @@ import { describeSetting, locateWord } from '../../../../host/setting-sources.js
 import { createMountCause, describeAbsentMounts } from '../../../evidence/disk/mounts.js';
 import { formatFacts } from '../../../evidence/facts.js';
 import type { StartCause } from '../../../evidence/start/cause.js';
-import { hasName, type Member } from '../member.js';
-import { configurationCause, hostCause, type Result } from '../result.js';
-import { findVolume, lacksVolume, resolvePaths } from './volumes.js';
+import {
+  configurationCause,
+  findVolume,
+  hasName,
+  hostCause,
+  lacksVolume,
+  type Member,
+  type Result,
+  resolvePaths,
+} from '../member.js';
 
 export async function checkMounts(member: Member): Promise<readonly Result[]> {
   const { dataDirectory, walDirectory } = member.etcd;

@@ -9,8 +9,7 @@ import { baseName, directoryOf } from '../../../../host/shell-words.js';
 import { listDropIns } from '../../../../host/systemd/read-unit.js';
 import { findDenyingRule, type PathRule, pathLists, readSandbox } from '../../../../host/systemd/sandbox.js';
 import type { Facts } from '../../../evidence/facts.js';
-import type { Member } from '../member.js';
-import { configurationCause, type Result } from '../result.js';
+import { configurationCause, type Member, type Result } from '../member.js';
 import { statOnHost } from './permissions.js';
 
 interface Need {

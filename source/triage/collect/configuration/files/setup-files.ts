@@ -23,10 +23,8 @@ import { findProgram } from '../../../../host/manifests/pod.js';
 import { baseName } from '../../../../host/shell-words.js';
 import { loadYamlFile } from '../../../../host/yaml/yaml-file.js';
 import type { StartCause } from '../../../evidence/start/cause.js';
-import type { Member } from '../member.js';
-import { configurationCause, type Result, type Results } from '../result.js';
+import { configurationCause, lacksVolume, type Member, type Result, type Results } from '../member.js';
 import { statOnHost } from './permissions.js';
-import { lacksVolume } from './volumes.js';
 
 export async function checkManifests(
   host: HostFiles,

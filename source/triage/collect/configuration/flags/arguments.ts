@@ -12,8 +12,7 @@ import {
 } from '../../../evidence/configuration/command-line.js';
 import type { FlagOccurrence, RefusedFlag } from '../../../evidence/configuration/details.js';
 import type { StartCause } from '../../../evidence/start/cause.js';
-import type { Member } from '../member.js';
-import { configurationCause, type Result, type Results } from '../result.js';
+import { configurationCause, type Member, type Result, type Results } from '../member.js';
 
 export async function checkArguments(member: Member): Promise<Results> {
   const line = parseCommandLine(member.launch?.args ?? []);

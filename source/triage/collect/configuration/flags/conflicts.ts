@@ -6,8 +6,7 @@ import { describeSetting, locateWord, variableName } from '../../../../host/sett
 import { electionMaxMs, parseCommandLine } from '../../../evidence/configuration/command-line.js';
 import type { FlagDetails } from '../../../evidence/configuration/details.js';
 import type { StartCause } from '../../../evidence/start/cause.js';
-import { isEnabled, listListeners, type Member } from '../member.js';
-import { configurationCause, type Results } from '../result.js';
+import { configurationCause, isEnabled, listListeners, type Member, type Results } from '../member.js';
 import { isKnownFlag } from './values.js';
 
 export async function checkConflicts(member: Member): Promise<Results> {

@@ -10,8 +10,7 @@ import {
   parseCommandLine,
   stableName,
 } from '../../../evidence/configuration/command-line.js';
-import type { Member } from '../member.js';
-import { configurationCause, type Result } from '../result.js';
+import { configurationCause, type Member, type Result } from '../member.js';
 
 interface Format {
   /** Matches the names of its flags, without `experimental-`. */

@@ -1,18 +1,35 @@
 /** Finds out whether this host reaches the ports of its own etcd. */
 
 import { isIP } from 'node:net';
+import { sumOf } from '../../../../base/collections.js';
+import { formatCount, formatNumber } from '../../../../base/text/quantities.js';
 import { isWildcard } from '../../../../host/network/address-syntax.js';
 import { isPortBlocked } from '../../../../host/network/blocked-port.js';
 import { connectPort } from '../../../../host/network/connect-port.js';
 import { type FlagUrl, formatAddress, formatUrl, isSameSocket } from '../../../../host/network/flag-urls.js';
 import { hasAddress } from '../../../../host/network/local-address.js';
-import { listListeningSockets } from '../../../../host/network/sockets.js';
+import {
+  type ClientConnections,
+  countConnections,
+  findSocketHolders,
+  type ListeningSocket,
+  listListeningSockets,
+  readFileUse,
+} from '../../../../host/network/sockets.js';
 import { describeSetting } from '../../../../host/setting-sources.js';
+import { reservedFiles } from '../../../evidence/load/shortage.js';
 import type { Firewall } from '../../../evidence/network/firewall.js';
 import { listFirewalls } from '../../network/firewall.js';
-import { listListeners, listUrls, type Member } from '../member.js';
-import { configurationCause, hostCause, type Result, type Results } from '../result.js';
-import { checkConnectionLimit } from './connection-limit.js';
+import {
+  configurationCause,
+  hostCause,
+  listListeners,
+  listUrls,
+  type Member,
+  type Result,
+  type Results,
+} from '../member.js';
+import { isMemberProcess } from '../process/holders.js';
 
 const timeoutMs = 1_000;
 
@@ -62,3 +79,73 @@ const reportUnserved = ({ sources }: Member, url: FlagUrl): Result =>
     evidence: [describeSetting(sources, url.flag), describeSetting(sources, 'listen-client-urls')],
     details: { kind: 'unserved-url' },
   });
+
+/** Connections come and go while the kernel lists them, so a count can be a little too low. */
+const fullRatio = 0.99;
+const namedClientsMax = 3;
+
+/**
+ * Finds a client port at which etcd accepts no more connections. etcd logs nothing then, and serves no metrics there.
+ * A port is full only if connections wait in its backlog, and the process is at its limit.
+ */
+async function checkConnectionLimit(
+  member: Member,
+  sockets: readonly ListeningSocket[],
+): Promise<Result | undefined> {
+  const urls = listListeners(member).filter(({ flag }) => flag.includes('client'));
+  const waiting = sockets.filter(
+    (socket) => socket.hasBacklog && urls.some((url) => isSameSocket(url, socket)),
+  );
+  const holders = await findSocketHolders(waiting.map(({ link }) => link));
+  const counted = await Promise.all(
+    waiting.map(async (socket) => {
+      const clients = await countConnections(socket);
+      return { socket, clients, accepted: sumOf(clients, (each) => each.accepted) };
+    }),
+  );
+  const [fullest] = counted.toSorted((one, other) => other.accepted - one.accepted);
+  const holder = fullest && holders.get(fullest.socket.link);
+  const files = holder && (await isMemberProcess(member, holder)) ? await readFileUse(holder.pid) : undefined;
+  if (fullest === undefined || files === undefined) {
+    return undefined;
+  }
+  const { socket, clients, accepted } = fullest;
+  const state = `new connections to ${formatAddress(socket)} wait in its backlog`;
+  if (accepted >= fullRatio * (files.limit - reservedFiles)) {
+    const limit = `its limit of ${formatNumber(files.limit)} open files allows ${formatNumber(files.limit - reservedFiles)}`;
+    return reportFull(
+      socket,
+      clients,
+      accepted,
+      `${state}: etcd has accepted ${formatNumber(accepted)}, and ${limit}`,
+    );
+  }
+  return files.open >= fullRatio * files.limit
+    ? reportFull(
+        socket,
+        clients,
+        files.open,
+        `${state}: etcd has ${formatNumber(files.open)} of ${formatNumber(files.limit)} files open`,
+      )
+    : undefined;
+}
+
+/** @param used the connections or files that have reached the limit. A client is blamed only for most of them */
+function reportFull(
+  { port }: ListeningSocket,
+  clients: readonly ClientConnections[],
+  used: number,
+  state: string,
+): Result {
+  const culprit = clients.find(({ accepted }) => accepted > used / 2);
+  const named = clients
+    .slice(0, namedClientsMax)
+    .map(({ host, count }) => `${formatCount(count, 'connection')} from ${host}`);
+  const more = clients.length - named.length;
+  return hostCause('open-files', {
+    title: `it accepts no more connections${culprit === undefined ? '' : `, and ${formatNumber(culprit.count)} come from ${culprit.host}`}`,
+    evidence: [state, ...named, ...(more > 0 ? [formatCount(more, 'more address', 'more addresses')] : [])],
+    details: { kind: 'full-port', port, culprit: culprit?.host },
+    isOutOfConnections: true,
+  });
+}

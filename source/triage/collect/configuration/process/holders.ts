@@ -1,9 +1,10 @@
-/** Finds other processes that hold etcd's ports or the lock of its database. */
+/** Examines the processes that hold etcd's ports or the lock of its database. */
 
 import { stat } from 'node:fs/promises';
 import { findLockHolder } from '../../../../../node-core/shared/file-lock.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
 import { tryRead } from '../../../../host/failed-reads.js';
+import { findProcesses } from '../../../../host/kernel-files.js';
 import { formatAddress, isSameSocket } from '../../../../host/network/flag-urls.js';
 import {
   findSocketHolders,
@@ -12,8 +13,8 @@ import {
   readProcess,
 } from '../../../../host/network/sockets.js';
 import { describeSetting } from '../../../../host/setting-sources.js';
-import { listListeners, type Member } from '../member.js';
-import { hostCause, type Result, type Results } from '../result.js';
+import { findFreeze } from '../../services/frozen-processes.js';
+import { hostCause, listListeners, type Member, type Result, type Results } from '../member.js';
 
 export async function checkHolders(member: Member): Promise<Results> {
   const listeners = listListeners(member);
@@ -108,4 +109,21 @@ const findUnit = ({ cgroup }: HostProcess): string | undefined => /\/([^/\n]+\.s
 function describeUnit(holder: HostProcess): string {
   const unit = findUnit(holder);
   return unit === undefined ? '' : ` and belongs to ${unit}`;
+}
+
+export async function findListeningProcess(member: Member): Promise<HostProcess | undefined> {
+  const listeners = listListeners(member);
+  const socket = (await listListeningSockets()).find((each) =>
+    listeners.some((url) => isSameSocket(url, each)),
+  );
+  return socket && (await findSocketHolders([socket.link])).get(socket.link);
+}
+
+export async function checkFrozen(member: Member): Promise<readonly Result[]> {
+  const holder = await findListeningProcess(member);
+  const [etcd] = holder === undefined ? [] : await findProcesses('/proc', ['etcd'], [holder.pid]);
+  const freeze = etcd && (await findFreeze('', etcd, 'the etcd process'));
+  return holder !== undefined && freeze !== undefined && (await isMemberProcess(member, holder))
+    ? [freeze]
+    : [];
 }

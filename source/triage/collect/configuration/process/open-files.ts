@@ -19,11 +19,8 @@ import { selectRunning } from '../../../../host/manifests/manifest.js';
 import { findProgram } from '../../../../host/manifests/pod.js';
 import { listDescriptors } from '../../../../host/network/sockets.js';
 import type { StartCause } from '../../../evidence/start/cause.js';
-import { findVolume } from '../files/volumes.js';
-import type { Member } from '../member.js';
-import { hostCause, type Result } from '../result.js';
-import { findDatabaseHolder, isMemberProcess } from './holders.js';
-import { findListeningProcess } from './listening-process.js';
+import { findVolume, hostCause, type Member, type Result } from '../member.js';
+import { findDatabaseHolder, findListeningProcess, isMemberProcess } from './holders.js';
 
 const databaseName = '/member/snap/db';
 

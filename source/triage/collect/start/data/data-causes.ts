@@ -10,8 +10,7 @@ import type { MemberFiles } from '../../../../host/member-data/member-files.js';
 import type { OldWal } from '../../../../host/member-data/old-wal.js';
 import { type Facts, mapObservations } from '../../../evidence/facts.js';
 import type { StartCause } from '../../../evidence/start/cause.js';
-import type { DatabaseScan } from './database-scan.js';
-import type { SoundWal, WalScan } from './wal-scan.js';
+import type { DatabaseScan, SoundWal, WalScan } from './file-scans.js';
 
 export interface DataScans {
   readonly files: MemberFiles;

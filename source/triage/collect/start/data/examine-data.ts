@@ -7,8 +7,7 @@ import { oncePerRun } from '../../../../base/current-run.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../../base/text/sentence.js';
 import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
-import type { HostFiles } from '../../../../host/host-files.js';
-import { listNames } from '../../../../host/host-files.js';
+import { type HostFiles, listNames } from '../../../../host/host-files.js';
 import { findWal } from '../../../../host/member-data/find-wal.js';
 import {
   listMemberFiles,
@@ -20,8 +19,7 @@ import {
 import { findOldWal } from '../../../../host/member-data/old-wal.js';
 import { findSecondWal } from '../../../../host/member-data/second-wal.js';
 import { chainFacts, mapObservations } from '../../../evidence/facts.js';
-import type { Examination, StartCause } from '../../../evidence/start/cause.js';
-import { needsReplacementData } from '../../../evidence/start/cause.js';
+import { type Examination, needsReplacementData, type StartCause } from '../../../evidence/start/cause.js';
 import type { CauseId } from '../../../evidence/start/cause-ids.js';
 import {
   type DataScans,
@@ -30,9 +28,15 @@ import {
   reportOldWal,
   reportSecondWal,
 } from './data-causes.js';
-import { type DatabaseScan, scanDatabase } from './database-scan.js';
-import { type ReadOptions, readMemberFile, requireResponse } from './file-access.js';
-import { scanWal, type WalScan } from './wal-scan.js';
+import {
+  type DatabaseScan,
+  type ReadOptions,
+  readMemberFile,
+  requireResponse,
+  scanDatabase,
+  scanWal,
+  type WalScan,
+} from './file-scans.js';
 
 /** Keeps the latest result of a long read, until its files change. */
 class LatestScan<T> {

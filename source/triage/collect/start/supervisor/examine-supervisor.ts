@@ -2,13 +2,19 @@
 
 import { minuteMs } from '../../../../base/text/quantities.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
-import type { Run } from '../../../../host/logs/runs.js';
-import { type Examination, findCause, type StartCause } from '../../../evidence/start/cause.js';
+import { isSnapshotStart, isWaiting, type Run } from '../../../../host/logs/runs.js';
+import { readLoadedState } from '../../../../host/systemd/loaded-state.js';
+import { citeLine } from '../../../evidence/facts.js';
+import {
+  createWitness,
+  type Examination,
+  findCause,
+  type StartCause,
+} from '../../../evidence/start/cause.js';
 import { systemdMessages } from '../../../evidence/start/messages/host.js';
 import { findOomKill } from '../../logs/kernel-log.js';
 import type { SupervisorContext } from './context.js';
 import { examineKubelet } from './kubelet.js';
-import { findStartTimeout } from './start-timeout.js';
 
 export async function examineSupervisor(context: SupervisorContext): Promise<Examination> {
   const [kernel, kubelet, timeout] = await Promise.all([
@@ -62,5 +68,35 @@ async function examineKernel(context: SupervisorContext): Promise<Examination> {
   return {
     causes: cause === undefined ? [] : [cause],
     unchecked: problem === undefined ? [] : [`the log of the kernel: ${problem}`],
+  };
+}
+
+/**
+ * systemd's start timeout is a cause only if more time would help: etcd was receiving a snapshot, or was still reading
+ * its data. An etcd that only waits for its peers has another fault.
+ */
+async function findStartTimeout({ host, etcd, runs }: SupervisorContext): Promise<StartCause | undefined> {
+  const [unit, last] = [supervisorOf(etcd).unit, runs.at(-1)];
+  const run = last?.end === undefined && last?.hasServed === false ? runs.at(-2) : last;
+  if (unit === undefined || run?.end?.reason !== 'start-timeout' || run.fatal !== undefined) {
+    return undefined;
+  }
+  const snapshot = run.entries.findLast(isSnapshotStart);
+  if (snapshot === undefined && (run.hasServed || run.entries.some(isWaiting))) {
+    return undefined;
+  }
+  const limit = (await readLoadedState(host, unit))?.startTimeout;
+  return {
+    id: 'stopped-repeatedly',
+    concerns: 'host',
+    title: `systemd’s start timeout ends ${snapshot === undefined ? 'it before it is ready' : 'its snapshot transfer'}`,
+    evidence: [
+      ...(limit === undefined ? [] : [`TimeoutStartSec is ${limit}`]),
+      ...[snapshot ?? [], run.end.entry].flat().map((entry) => citeLine(run.source, entry)),
+    ],
+    witness: createWitness(['same-settings'], run.end.entry),
+    // systemd applies the new limit to a start that is under way.
+    needsNoRestart: true,
+    details: { kind: 'start-timeout', unit },
   };
 }

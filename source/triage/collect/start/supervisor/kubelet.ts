@@ -4,10 +4,13 @@ import { formatAge, minuteMs } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { HostEtcd, Installation } from '../../../../etcd/distributions/installation.js';
 import { controlPlaneOf, supervisorOf } from '../../../../etcd/distributions/registry.js';
-import { type HostFiles, statFile } from '../../../../host/host-files.js';
+import { type HostFiles, oncePerHost, statFile } from '../../../../host/host-files.js';
 import { findProcesses } from '../../../../host/kernel-files.js';
 import { readUnitJournal } from '../../../../host/logs/journal.js';
 import { findFailedRun, findRuns, type Run } from '../../../../host/logs/runs.js';
+import { connectPort } from '../../../../host/network/connect-port.js';
+import { isRepeatedProbe, noteGap } from '../../../../host/probe-budget.js';
+import { listUnitFiles } from '../../../../host/systemd/read-unit.js';
 import { isUnitDisabled, readUnitActivity } from '../../../../host/units.js';
 import { citeLine } from '../../../evidence/facts.js';
 import type { Services } from '../../../evidence/host/evidence.js';
@@ -16,8 +19,13 @@ import { fatalMessages, waitingMessages } from '../../../evidence/start/messages
 import { kubeletMessages } from '../../../evidence/start/messages/host.js';
 import { matchesMessage } from '../../../evidence/start/messages/message.js';
 import { checkWitnesses, type FactChecks, type ServiceFact } from '../../../evidence/start/witness.js';
-import { findHungKubelet, findHungRuntime } from '../../services/hung-services.js';
-import { findKubeletFileCauses, findRuntimeUnit, nameKubeletFiles } from '../../services/kubelet-files.js';
+import { findFrozenService } from '../../services/frozen-processes.js';
+import {
+  findKubeletFileCauses,
+  findRuntimeSocket,
+  findRuntimeUnit,
+  nameKubeletFiles,
+} from '../../services/kubelet-files.js';
 import { dropUnreadCauses } from '../drop-unread-causes.js';
 import type { SupervisorContext } from './context.js';
 import { findPodErrorCauses } from './pod-errors.js';
@@ -214,3 +222,53 @@ async function findPendingStart(context: SupervisorContext): Promise<StartCause 
 
 const hasApiServer = async (host: HostFiles): Promise<boolean> =>
   (await findProcesses(await host.actualPath('/proc'), ['kube-apiserver'])).length > 0;
+
+const socketTimeoutMs = 1_500;
+/** The preface of HTTP/2 and an empty SETTINGS frame. Every gRPC server responds with its own settings. */
+const greeting = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0';
+const socketProblems: Readonly<Record<string, string>> = {
+  ENOENT: 'does not exist',
+  ECONNREFUSED: 'refuses connections',
+  timeout: 'does not respond',
+};
+
+/** A hung service does no work, although systemd counts it as active. */
+const findHungKubelet = oncePerHost(async (host, unit: string): Promise<StartCause | undefined> => {
+  const freeze = await findFrozenService(host, unit, 'the kubelet');
+  return freeze && { ...freeze, id: 'kubelet-down' };
+});
+
+export const findHungRuntime = oncePerHost(async (host, unit: string): Promise<StartCause | undefined> => {
+  const freeze = await findFrozenService(host, unit, `the container runtime ${unit}`);
+  if (freeze !== undefined) {
+    return { ...freeze, id: 'runtime-down' };
+  }
+  const socket = await findRuntimeSocket(host);
+  const outcome =
+    socket && (await connectPort({ path: await host.actualPath(socket) }, socketTimeoutMs, greeting));
+  if (outcome === 'timeout') {
+    noteGap({ probe: 'the request to the container runtime', hides: 'host', isTentative: true });
+  }
+  const socketUnit = await findSocketUnit(host, unit);
+  const problem = outcome && (outcome !== 'timeout' || isRepeatedProbe()) && socketProblems[outcome];
+  return socket && problem
+    ? {
+        id: 'runtime-down',
+        concerns: 'host',
+        title: `the socket of the container runtime ${problem}`,
+        evidence: `${unit}.service runs, but ${safeText(socket)} ${problem}`,
+        details: { kind: 'silent-runtime', unit: socketUnit },
+      }
+    : undefined;
+});
+
+/**
+ * Finds the unit that serves the CRI socket. For Docker that is cri-dockerd, whose unit is `cri-docker` in its
+ * packages, and `cri-dockerd` with Kubespray.
+ */
+async function findSocketUnit(host: HostFiles, runtime: string): Promise<string> {
+  if (runtime !== 'docker') {
+    return runtime;
+  }
+  return (await listUnitFiles(host)).has('cri-dockerd.service') ? 'cri-dockerd' : 'cri-docker';
+}

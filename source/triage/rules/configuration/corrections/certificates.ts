@@ -12,7 +12,7 @@ import { hostCommand } from '../../../../messages/typed-command.js';
 import type { CertificateDetails } from '../../../evidence/configuration/details.js';
 import type { Advice } from '../../../result/finding.js';
 import { buildStep, joinAdvice } from '../../advice.js';
-import type { CorrectionTable } from './table.js';
+import type { CorrectionTable } from '../../start/cause-advice.js';
 
 const checkClock = "check this host's clock";
 

@@ -15,8 +15,7 @@ import type {
 } from '../../../evidence/configuration/details.js';
 import type { Advice } from '../../../result/finding.js';
 import { buildStep, joinAdvice } from '../../advice.js';
-import { type CauseAdvice, correctBy } from '../../start/cause-advice.js';
-import type { CorrectionTable } from './table.js';
+import { type CauseAdvice, type CorrectionTable, correctBy } from '../../start/cause-advice.js';
 
 export const fileCorrections: CorrectionTable<FileDetails> = {
   'unread-manifest': (details) => `set ${details.setting} to ${manifestDirectory}`,

@@ -6,10 +6,9 @@ import { formatUrl, parseUrls } from '../../../../host/network/flag-urls.js';
 import { message, setting, type Text } from '../../../../messages/message.js';
 import { hostCommand, onExamined, onOtherHost, onThisHost } from '../../../../messages/typed-command.js';
 import type { LostAddress, NetworkDetails } from '../../../evidence/configuration/details.js';
-import type { CauseAdvice } from '../../start/cause-advice.js';
+import type { CauseAdvice, CorrectionTable } from '../../start/cause-advice.js';
 import { adviseFirewall } from '../../steps/firewall-advice.js';
 import { adviseOnMove } from '../../steps/move-obstacle.js';
-import type { CorrectionTable } from './table.js';
 
 const peerUrlsSetting = setting('initial-advertise-peer-urls');
 

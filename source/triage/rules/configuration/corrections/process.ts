@@ -1,7 +1,7 @@
 import { onExamined, withoutCluster } from '../../../../messages/typed-command.js';
 import type { ProcessDetails } from '../../../evidence/configuration/details.js';
 import { buildStep, joinAdvice } from '../../advice.js';
-import type { CorrectionTable } from './table.js';
+import type { CorrectionTable } from '../../start/cause-advice.js';
 
 const save = onExamined('snapshot', 'save', 'before-restart.db');
 

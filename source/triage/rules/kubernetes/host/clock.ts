@@ -1,6 +1,6 @@
 import { findClockProblem, isClockWrong } from '../../../evidence/host/clock.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
-import { reportClock } from '../../host/clock-problem.js';
+import { reportClock } from '../../host/clock.js';
 import { defineRule } from '../../rule.js';
 
 export const hostClockRule = defineRule(

@@ -13,7 +13,7 @@ import type {
 } from '../../../evidence/kubernetes/evidence.js';
 import { findComponent, isHostApiServerDown } from '../../../evidence/kubernetes/host-state.js';
 import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
-import { describeManifestDoubt, mayAdviseMove } from '../../../evidence/start/manifest-doubt.js';
+import { describeManifestDoubt, mayAdviseMove } from '../../../evidence/start/start-doubt.js';
 import type { Advice } from '../../../result/finding.js';
 import type { Severity } from '../../../result/severity.js';
 import { defineRule, reportOk, type Verdict } from '../../rule.js';

@@ -5,7 +5,7 @@ import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { settingsFromConfiguration } from '../../../../../source/host/settings.js';
 import { parseYaml } from '../../../../../source/host/yaml/read-yaml.js';
 import { examineSetup } from '../../../../../source/triage/collect/configuration/examine-configuration.js';
-import { blameIgnoredKeys } from '../../../../../source/triage/collect/start/blame-ignored-keys.js';
+import { blameIgnoredKeys } from '../../../../../source/triage/collect/start/examine-start.js';
 import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
 import { findDownMember } from '../../../../../source/triage/evidence/host/down-member.js';
 import { describeKeyCorrection } from '../../../../../source/triage/rules/configuration/corrections/flags.js';

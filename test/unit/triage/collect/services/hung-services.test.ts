@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
-import { findHungRuntime } from '../../../../../source/triage/collect/services/hung-services.js';
+import { findHungRuntime } from '../../../../../source/triage/collect/start/supervisor/kubelet.js';
 import { tree } from '../../../../support/hosts/searching.js';
 import { test } from '../../../../support/untimed-test.js';
 

@@ -33,7 +33,7 @@ import { Snapshot } from '../../../../../proto/generated/walpb.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { findOldWal } from '../../../../../source/host/member-data/old-wal.js';
 import { examineData } from '../../../../../source/triage/collect/start/data/examine-data.js';
-import type { ReadOptions } from '../../../../../source/triage/collect/start/data/file-access.js';
+import type { ReadOptions } from '../../../../../source/triage/collect/start/data/file-scans.js';
 import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
 import { findWalMove } from '../../../../../source/triage/rules/steps/member-commands.js';
 import { damages } from '../../../../support/etcd/damage.js';

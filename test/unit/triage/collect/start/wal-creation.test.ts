@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { explainWalCreation } from '../../../../../source/triage/collect/start/wal-creation.js';
+import { explainWalCreation } from '../../../../../source/triage/collect/start/examine-logs.js';
 import { quoteOwnLog } from '../../../../../source/triage/evidence/facts.js';
 import { adviseOnCause } from '../../../../../source/triage/rules/start/correction.js';
 import { messageAdvice } from '../../../../../source/triage/rules/start/message-advice.js';

@@ -1,21 +1,98 @@
-/** Finds a data or WAL directory that the settings name in a way that etcd does not get. The member then looks empty. */
+/** Finds settings that etcd ignores: keys of its configuration file, and mistakes in naming its directories. */
 
 import { posix } from 'node:path';
 import { findNearestWord } from '../../../../base/text/nearest-word.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import { type IgnoredKey, listIgnoredKeys } from '../../../../etcd/distributions/ignored-keys.js';
+import { supervisorOf } from '../../../../etcd/distributions/registry.js';
+import { isLoopbackUrl } from '../../../../host/network/address-syntax.js';
 import { includesFile } from '../../../../host/resolve-links.js';
-import { describeSetting, findKeptComment, variableName } from '../../../../host/setting-sources.js';
+import {
+  describeSetting,
+  findKeptComment,
+  locateKey,
+  variableName,
+} from '../../../../host/setting-sources.js';
 import { settingsFromArguments } from '../../../../host/settings.js';
 import { parseEnvironmentFile } from '../../../../host/systemd/environment-file.js';
+import { readUnitActivity } from '../../../../host/units.js';
+import { loadYamlFile } from '../../../../host/yaml/yaml-file.js';
 import { textOf } from '../../../../host/yaml/yaml-value.js';
-import type { DirectoryMistake } from '../../../evidence/configuration/details.js';
-import type { Facts } from '../../../evidence/facts.js';
+import type { DirectoryMistake, KeyName } from '../../../evidence/configuration/details.js';
+import { isProtection } from '../../../evidence/configuration/ignored-keys.js';
+import { type Facts, listFacts } from '../../../evidence/facts.js';
 import type { StartCause } from '../../../evidence/start/cause.js';
-import { hasName, type Member } from '../member.js';
-import { configurationCause } from '../result.js';
-import { describeKey, readIgnoredKeys } from './ignored-keys.js';
+import { configurationCause, hasName, hasPeers, type Member } from '../member.js';
 
-const flags = ['data-dir', 'wal-dir'] as const;
-type Flag = (typeof flags)[number];
+async function readIgnoredKeys({
+  host,
+  sources,
+  isManaged,
+  readVersion,
+}: Member): Promise<readonly IgnoredKey[]> {
+  return sources.configFile === undefined || isManaged
+    ? []
+    : listIgnoredKeys((await loadYamlFile(host, sources.configFile)).document, readVersion);
+}
+
+/** The value is left out, because it may be a secret. */
+const describeKey = ({ sources }: Member, { key, section }: KeyName): string =>
+  `${key} in ${locateKey(sources, key, section)}`;
+
+/** Returns a remark for each key, or a cause if the key keeps others from reaching a member that runs. */
+export async function checkIgnoredKeys(member: Member): Promise<readonly StartCause[]> {
+  // Protections come first, because a title names only the first keys.
+  const keys = (await readIgnoredKeys(member)).toSorted(
+    (one, other) => Number(isProtection(other)) - Number(isProtection(one)),
+  );
+  const reports = keys.map(async ({ value: _, ...ignored }) => {
+    const { key, nearest } = ignored;
+    const unsetFlag = nearest && !member.settings.has(nearest.flag) ? nearest.flag : undefined;
+    const harm = await describeUnreachableUrl(member, unsetFlag);
+    return configurationCause('ignored-key', {
+      title: `etcd ignores the key ${key}`,
+      evidence: listFacts(describeKey(member, ignored), harm),
+      details: {
+        kind: 'ignored-key',
+        key: ignored,
+        isDuplicate: nearest !== undefined && unsetFlag === undefined,
+        movesData: movesData(member, unsetFlag),
+      },
+      ...(harm === undefined && { remark: { unsetFlag, key: safeText(key) } }),
+    });
+  });
+  return Promise.all(reports);
+}
+
+/** The default data directory is named after the member. */
+const movesData = ({ settings }: Member, flag: string | undefined): boolean =>
+  flag === 'data-dir' || flag === 'wal-dir' || (flag === 'name' && !settings.has('data-dir'));
+
+const advertisingFlags = new Map([
+  ['listen-client-urls', 'advertise-client-urls'],
+  ['listen-peer-urls', 'initial-advertise-peer-urls'],
+]);
+
+async function isRunning({ isServing, host, etcd }: Member): Promise<boolean> {
+  const { etcdUnit } = supervisorOf(etcd);
+  return isServing ?? (etcdUnit !== undefined && (await readUnitActivity(host, etcdUnit))?.isActive === true);
+}
+
+async function describeUnreachableUrl(member: Member, unsetFlag = ''): Promise<string | undefined> {
+  const flag = advertisingFlags.get(unsetFlag) ?? '';
+  const isRemote = member.settings
+    .get(flag)
+    ?.split(',')
+    .some((url) => !isLoopbackUrl(url));
+  return isRemote &&
+    (await isRunning(member)) &&
+    (unsetFlag === 'listen-client-urls' || (await hasPeers(member)))
+    ? `without ${unsetFlag}, etcd listens only on localhost, but ${describeSetting(member.sources, flag)} has another address`
+    : undefined;
+}
+
+const directoryFlags = ['data-dir', 'wal-dir'] as const;
+type Flag = (typeof directoryFlags)[number];
 
 interface Mistake {
   /** The directory that was meant, as etcd would see it. */
@@ -33,6 +110,7 @@ interface Fault extends Mistake {
 }
 
 /**
+ * Finds a data or WAL directory that the settings name in a way that etcd does not get. The member then looks empty.
  * Both directories make one cause, because etcd must not start after only one correction.
  * @param needsData true if a mistake counts only when it hides data
  */
@@ -40,7 +118,9 @@ export async function checkIgnoredDirectories(
   member: Member,
   needsData = member.isServing,
 ): Promise<StartCause | undefined> {
-  const found = await Promise.all((member.isLiteral ? flags : []).map((flag) => findFault(member, flag)));
+  const found = await Promise.all(
+    (member.isLiteral ? directoryFlags : []).map((flag) => findFault(member, flag)),
+  );
   const faults = found
     .filter((fault) => fault !== undefined)
     .filter(({ dataIn }) => !needsData || dataIn !== 'neither');
@@ -144,7 +224,8 @@ function listVariables({ sources, launch }: Member, flag: Flag): readonly Mistak
   );
   const similar = assignments.filter(
     ({ name }) =>
-      Math.abs(name.length - real.length) <= 2 && findNearestWord(name, flags.map(variableName)) === real,
+      Math.abs(name.length - real.length) <= 2 &&
+      findNearestWord(name, directoryFlags.map(variableName)) === real,
   );
   // Beside a correct line, a similar variable is meant for another program.
   return similar.some(({ name, line }) => name === real && !/^\s*export\s/u.test(line.text))
