@@ -35,13 +35,8 @@ export async function examineStart(
   nowMs: number,
   task: ExaminationTask,
 ): Promise<ExaminedStart> {
-  const signal = task.signal ?? new AbortController().signal;
-  const proving = proveParkedManifest({
-    host,
-    etcd,
-    signal,
-    readMaxMs: task.isThorough ? proofMaxMs : adviceMaxMs,
-  });
+  const readMaxMs = task.isThorough ? proofMaxMs : adviceMaxMs;
+  const proving = proveParkedManifest({ host, etcd, signal: task.signal, readMaxMs });
   let start = await examineOnce(host, etcd, nowMs, task);
   // A start in a crash loop locks the database and changes its times, so neither files nor log decide until it ends.
   for (let attempt = 1; attempt < retry.attempts && task.isThorough && isUndecided(start); attempt += 1) {
@@ -70,7 +65,7 @@ async function examineOnce(
   host: HostFiles,
   etcd: HostEtcd | undefined,
   nowMs: number,
-  { isThorough, signal, onProgress }: ExaminationTask,
+  task: ExaminationTask,
 ): Promise<ExaminedStart> {
   if (etcd === undefined) {
     return { ...(await examineConfiguration(host, etcd, { nowMs })), lastRun: undefined };
@@ -86,7 +81,7 @@ async function examineOnce(
         causes.some(({ id }) => id === 'disk-full'),
       ),
     ),
-    examineData(host, etcd, { isThorough: false, signal }),
+    examineData(host, etcd, { isThorough: false, signal: task.signal }),
   ]);
   const { checks, hasValidPeerCertificate } = await readFileFacts(host, etcd, logs.causes, nowMs);
   const { causes: standing, dismissed } = checkWitnesses(logs.causes, checks);
@@ -107,10 +102,7 @@ async function examineOnce(
   const hasTwoWals =
     listCauses(quick).some(needsReplacementData) &&
     (await findSecondWal(host, etcd.dataDirectory, etcd.walDirectory)) !== undefined;
-  const data =
-    (isKnown && !hasTwoWals) || !isThorough
-      ? quick
-      : await examineData(host, etcd, { isThorough, signal, ...(onProgress && { onProgress }) });
+  const data = (isKnown && !hasTwoWals) || !task.isThorough ? quick : await examineData(host, etcd, task);
   const known = await addKernelLine(host, etcd, listCauses(data));
   const causes = known.every(({ id }) => id === 'start-limit' || id === 'no-quorum')
     ? (replaceDismissed(etcd, dismissed, logs.lastRun) ?? known)

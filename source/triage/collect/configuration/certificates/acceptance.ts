@@ -240,7 +240,7 @@ export const examinePair = async (
 /** @param issued the path of a certificate that the CA has signed */
 export async function examineAuthority(
   { host, nowMs }: Member,
-  { path, certificates }: { readonly path: string; readonly certificates: readonly X509Certificate[] },
+  { path, certificates }: Authorities,
   issued: string,
 ): Promise<CertificateDetails> {
   const [only, ...others] = certificates;

@@ -119,11 +119,9 @@ export async function findListeningProcess(member: Member): Promise<HostProcess 
   return socket && (await findSocketHolders([socket.link])).get(socket.link);
 }
 
-export async function checkFrozen(member: Member): Promise<readonly Result[]> {
+export async function checkFrozen(member: Member): Promise<Result | undefined> {
   const holder = await findListeningProcess(member);
   const [etcd] = holder === undefined ? [] : await findProcesses('/proc', ['etcd'], [holder.pid]);
   const freeze = etcd && (await findFreeze('', etcd, 'the etcd process'));
-  return holder !== undefined && freeze !== undefined && (await isMemberProcess(member, holder))
-    ? [freeze]
-    : [];
+  return holder && freeze && (await isMemberProcess(member, holder)) ? freeze : undefined;
 }

@@ -139,9 +139,7 @@ async function considerOtherWal(
   if (first === undefined || !second) {
     return Promise.all(
       causes.map(async (cause) =>
-        cause.id === 'missing-wal'
-          ? ((await findMisplacedWal(host, dataDirectory, walDirectory, options)) ?? cause)
-          : cause,
+        cause.id === 'missing-wal' ? ((await findMisplacedWal(host, directories, options)) ?? cause) : cause,
       ),
     );
   }
@@ -170,8 +168,7 @@ async function findFittingWal(
 /** A WAL at another place counts only if etcd would start on it, because it may be left from earlier times. */
 async function findMisplacedWal(
   host: HostFiles,
-  dataDirectory: string,
-  walDirectory: string,
+  { dataDirectory, walDirectory }: Directories,
   options: ReadOptions,
 ): Promise<StartCause | undefined> {
   const found = await findWal((path) => listNames(host, path), { dataDirectory, walDirectory });
