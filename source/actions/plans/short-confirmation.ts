@@ -1,4 +1,4 @@
-import { hasAlarm } from '../../triage/evidence/cluster/alarms.js';
+import { hasAlarm } from '../../triage/evidence/cluster/storage.js';
 import type { MaintenancePlan, PlanStep, WriteStep } from './plan.js';
 
 export const shortConfirmation = 'y';

@@ -9,7 +9,7 @@ import { message } from '../../messages/message.js';
 import { comment } from '../../messages/script.js';
 import { onExamined, onOtherHost, withoutCluster } from '../../messages/typed-command.js';
 import { saveGroupCommand } from '../../triage/advise.js';
-import { hasAlarm } from '../../triage/evidence/cluster/alarms.js';
+import { hasAlarm } from '../../triage/evidence/cluster/storage.js';
 import { type DataGroup, findDataGroups } from '../../triage/evidence/cluster/data-groups.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {

@@ -4,7 +4,7 @@ import type { AlarmKind } from '../../actions/plans/disarm-plan.js';
 import { defaultLoadOptions } from '../../actions/plans/load/load-options.js';
 import type { MemberChange } from '../../actions/plans/member-change.js';
 import { calendarDay, clockTime, formatNumber } from '../../base/text/quantities.js';
-import { alarmsOf } from '../../triage/evidence/cluster/alarms.js';
+import { alarmsOf } from '../../triage/evidence/cluster/storage.js';
 import { revisionsToKeep } from '../../triage/evidence/cluster/default-arguments.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { mayBeHealthy, memberLabel } from '../../triage/evidence/cluster/responding-members.js';

@@ -4,7 +4,7 @@ import { InvariantError } from '../../base/errors/invariant-error.js';
 import { formatList } from '../../base/text/format-list.js';
 import { formatCount } from '../../base/text/quantities.js';
 import type { OwnMember } from '../../local/cluster/own-members.js';
-import { hasAlarm } from '../../triage/evidence/cluster/alarms.js';
+import { hasAlarm } from '../../triage/evidence/cluster/storage.js';
 import type { ClusterEvidence, MemberStatus } from '../../triage/evidence/cluster/evidence.js';
 import { raftLag } from '../../triage/evidence/cluster/raft-lag.js';
 import {

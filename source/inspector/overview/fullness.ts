@@ -1,4 +1,4 @@
-import { hasAlarm } from '../../triage/evidence/cluster/alarms.js';
+import { hasAlarm } from '../../triage/evidence/cluster/storage.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findFullest } from '../components/database-size.js';
 

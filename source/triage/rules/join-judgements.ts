@@ -3,10 +3,9 @@ import { isCritical, type Link } from '../result/chain.js';
 import { isUpgradeUnderWay, listConsequences } from '../result/consequences.js';
 import type { Diagnosis, Judgement } from '../result/diagnosis.js';
 import type { Finding } from '../result/finding.js';
-import { essentialRules, isEssential, isProblem } from '../result/severity.js';
-import { isProvenCause } from '../result/traits.js';
+import { essentialRules, isEssential, isProblem, sortWorstFirst } from '../result/severity.js';
+import { isProvenCause, hasTrait } from '../result/traits.js';
 import { unchecked } from './link.js';
-import { rankFindings } from './ranking.js';
 
 const essential = [...essentialRules.etcd, ...essentialRules.kubernetes];
 
@@ -58,4 +57,35 @@ function completeLink(link: Link, findings: readonly Finding[], gaps: readonly G
   }
   const gap = link.state === 'proven' ? gaps.find(({ hides }) => hides === link.id) : undefined;
   return gap === undefined ? link : { ...link, ...unchecked(describeGaps([gap])) };
+}
+
+const causes = (cause: Finding, finding: Finding): boolean =>
+  isProblem(cause.severity) &&
+  isProblem(finding.severity) &&
+  !finding.followsUpgrade &&
+  isProvenCause(cause, finding);
+
+const outweighs = (failure: Finding, finding: Finding): boolean =>
+  hasTrait(finding, 'statistic') && failure.link !== undefined && failure.severity === finding.severity;
+
+/**
+ * Sorts worst first, a cause above its consequences, and a present failure above a statistic. Other findings keep their
+ * order. The cause of an outage becomes critical, so that the first line does not understate the outage.
+ */
+function rankFindings(findings: readonly Finding[]): readonly Finding[] {
+  const outages = findings.filter(({ severity }) => severity === 'critical');
+  const sorted = sortWorstFirst(findings).map((each): Finding => {
+    const isRaised = each.severity === 'warning' && outages.some((outage) => causes(each, outage));
+    return isRaised ? { ...each, severity: 'critical' } : each;
+  });
+  const [seen, ranked] = [new Set<Finding>(), [] as Finding[]];
+  const place = (finding: Finding): void => {
+    if (!seen.has(finding)) {
+      seen.add(finding);
+      sorted.filter((each) => causes(each, finding) || outweighs(each, finding)).forEach(place);
+      ranked.push(finding);
+    }
+  };
+  sorted.forEach(place);
+  return ranked;
 }

@@ -9,9 +9,12 @@ import { findProcessOwner } from '../../../host/load/process-owner.js';
 import { measureResources, type Resource, sampleResources } from '../../../host/load/resources.js';
 import { observe } from '../../../host/observe.js';
 import { buildProbeFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
-import type { HostLoad, HostLoadEvidence } from '../../evidence/load/evidence.js';
+import type { HostLoad, HostLoadEvidence, LimitOrigin } from '../../evidence/load/evidence.js';
 import { measureClients, readConnections } from './connections.js';
-import { findLimitOrigin } from './limit-origin.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { findCgroupUnit } from '../../../host/cgroups.js';
+import type { LimitSource } from '../../../host/load/cgroup-limits.js';
+import { findUnitSetting } from '../../../host/systemd/find-setting.js';
 
 /** Reading `/proc/PID/io` waits for a process that hangs. */
 const scanTimeoutMs = 5_000;
@@ -113,4 +116,16 @@ export async function findMemberProcess(
       code === 'EACCES' ? 'only root can find its process' : `its database cannot be read: ${code}`,
     );
   }
+}
+
+/** Finds the file of a unit that sets a limit. Other limits, such as a pod's, are known by the file of their cgroup. */
+export async function findLimitOrigin(
+  host: HostFiles,
+  { directory, file, setting }: LimitSource,
+): Promise<LimitOrigin> {
+  const unit = findCgroupUnit(directory);
+  const assignment = unit && (await findUnitSetting(host, unit, [setting]));
+  return assignment
+    ? { text: safeText(`the limit is ${assignment}`), property: { unit, name: setting } }
+    : { text: safeText(`the limit is in ${directory}/${file}`) };
 }

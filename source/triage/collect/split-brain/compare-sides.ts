@@ -19,7 +19,7 @@ import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { quorumSize } from '../../evidence/cluster/responding-members.js';
 import type { ClusterSide, Rival, SplitEvidence } from '../../evidence/split-brain/evidence.js';
 import { findFork } from '../cluster/find-fork.js';
-import type { EarlierCluster } from './earlier-cluster.js';
+import type { EarlierCluster } from './former-members.js';
 import type { MemberResponse, ProbePorts } from './probe-member.js';
 
 interface Ports extends Pick<ProbePorts, 'signal' | 'nowMs'> {

@@ -9,13 +9,8 @@ import { join } from 'node:path';
 import { findRaftSnapshots } from '../../../../node-core/formats/raft-snapshot.js';
 import { findSegments } from '../../../../node-core/formats/wal/segment-name.js';
 import { formatEndpointUrl, parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
-import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
-import {
-  addClientUrls,
-  addMember,
-  createMember,
-  listConfigured,
-} from '../../../etcd/connect/members/merge-members.js';
+import { sharesUrl, plainUrl } from '../../../etcd/connect/members/member-urls.js';
+import { addClientUrls, addMember, createMember, listConfigured } from '../../../etcd/connect/members/merge-members.js';
 import type { MemberSearch } from '../../../etcd/connect/members/read-members.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
@@ -28,8 +23,13 @@ import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { listHostsAtPort } from '../../../host/network/sockets.js';
 import { observeOrDefault } from '../../../host/observe.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findLocal } from '../../evidence/host/own-member.js';
-import { type EarlierCluster, findEarlierCluster } from './earlier-cluster.js';
+import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
+import { stateDirectory } from '../../../base/files/state-directory.js';
+import { userHome } from '../../../base/files/user-home.js';
+import { KnownClusters } from '../../../etcd/connect/members/known-clusters.js';
+import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { readStoredCluster } from '../../../host/member-data/stored-cluster.js';
+import { ageOfDataMaxMs } from '../../evidence/data-directories/earlier-data.js';
 
 interface Sources extends Omit<MemberSearch, 'canGuess'> {
   readonly rescues: readonly Rescue[];
@@ -114,4 +114,29 @@ async function listCallers(
   // Each member that is listed by a DNS name explains one address.
   const isExplained = urls.length <= [...known].filter((host) => isIP(host) === 0).length;
   return isExplained ? [] : urls.map((url) => createMember({ peerUrls: [url] }));
+}
+
+/** The cluster that this host's member was last known to be in. Usually it is still the present cluster. */
+export interface EarlierCluster {
+  readonly clusterId: bigint | undefined;
+  readonly revision?: number | undefined;
+  readonly members?: readonly KnownMember[] | undefined;
+}
+
+/** The remembered cluster comes first, because the operator may have accepted it since the member's removal. */
+async function findEarlierCluster(
+  evidence: ClusterEvidence,
+  { host, etcd, environment }: Omit<MemberSearch, 'canGuess'>,
+): Promise<EarlierCluster | undefined> {
+  const peers = [...etcd.peerUrls, ...(findMemberOnHost(evidence)?.peerUrls ?? [])].map(plainUrl);
+  const remembered = await new KnownClusters(stateDirectory(environment, userHome())).findByPeer(peers);
+  const { removedDataPlace } = distributionOf(etcd.installation);
+  if (remembered !== undefined || removedDataPlace === undefined) {
+    return remembered;
+  }
+  const { readDataDirectories } = await import('../../../etcd/snapshots/older-data.js');
+  const [last] = (await readDataDirectories(host, [removedDataPlace]))
+    .filter(({ writtenAtMs }) => evidence.probedAtMs - writtenAtMs < ageOfDataMaxMs)
+    .toSorted((a, b) => b.writtenAtMs - a.writtenAtMs);
+  return last && readStoredCluster(await host.actualPath(last.path), undefined);
 }

@@ -1,6 +1,8 @@
+/** Questions about the members' databases: their quota, their free pages and their alarms. */
+
 import { defaultQuotaBytes } from '../../../etcd/distributions/installation.js';
-import type { MemberStatus } from './evidence.js';
-import type { RespondingMember } from './responding-members.js';
+import type { MemberStatus, AlarmEvidence, ClusterEvidence } from './evidence.js';
+import { type RespondingMember, findRespondingMembers } from './responding-members.js';
 
 export const quotaWarning = 0.8;
 /** A member that uses this share of its quota counts as full. */
@@ -62,4 +64,25 @@ function assumeQuotaUse(status: MemberStatus, bytes: number): QuotaUse | undefin
 /** The bytes that a defragmentation frees. Undefined when the server does not report how much is in use. */
 export function reclaimableBytes({ status }: RespondingMember): number | undefined {
   return status.dbSizeInUse === undefined ? undefined : Math.max(0, status.dbSize - status.dbSizeInUse);
+}
+
+/**
+ * Returns each alarm once, in a fixed order. Alarms are replicated, so every member reports all of them, in
+ * another order each time (etcd walks over a map).
+ */
+export function alarmsOf(evidence: ClusterEvidence): readonly AlarmEvidence[] {
+  const all = findRespondingMembers(evidence).flatMap(({ status }) => status.alarms);
+  const once = new Map(
+    all.map((alarm) => [`${alarm.alarm} ${alarm.memberId.toString(16).padStart(16)}`, alarm]),
+  );
+  return [...once].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, alarm]) => alarm);
+}
+
+/** True when the alarm names this member, or no member at all. */
+export function isAboutMember(alarm: AlarmEvidence, memberId: bigint): boolean {
+  return alarm.memberId === memberId || alarm.memberId === 0n;
+}
+
+export function hasAlarm(evidence: ClusterEvidence, kind: string): boolean {
+  return alarmsOf(evidence).some(({ alarm }) => alarm === kind);
 }

@@ -1,4 +1,4 @@
-import { formatAge, formatNumber, percent } from '../../../base/text/quantities.js';
+import { formatAge, formatNumber, percent, perSecond } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { findValue } from '../../../host/probe-result.js';
 import { message, setting, type Text } from '../../../messages/message.js';
@@ -11,7 +11,8 @@ import { isHarmful, type Refusal } from '../../evidence/refusals/count.js';
 import { findLastingRefusals, hasOutage } from '../../evidence/refusals/lasting.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { buildSubject, defineRule, type Verdict } from '../rule.js';
-import { judgeRefusedWatches } from './watches.js';
+import { measureLoad } from '../../../etcd/metrics/load.js';
+import { findMeasuredMembers, type MeasuredMember } from '../../evidence/cluster/measured-members.js';
 
 export const refusalsRule = defineRule('refusals', 'members', ['requests-refused'], judgeRefusals, {
   all: ['blames-no-file'],
@@ -122,4 +123,51 @@ function adviseOnArgument(method: string): Text {
       ? message`; for "too many operations", split the transaction, or raise ${setting('max-txn-ops')}`
       : '';
   return message`for "request is too large", make the client write smaller values, or raise ${setting('max-request-bytes')} on all members${operations}; ${login}`;
+}
+
+const requestsMin = { count: 4, perSecond: 2 };
+const loggedMin = 30;
+
+/**
+ * etcd refuses a watch in a message on its stream, so no counter shows a failure.
+ * A warning needs both signs: invalid tokens in the log, and watch requests that leave no watcher. One sign is a remark.
+ */
+function judgeRefusedWatches(evidence: ClusterEvidence): readonly Verdict<'requests-refused'>[] {
+  const logged = findValue(findLocal(evidence)?.log)?.refusals?.find(
+    ({ fault, isRepeating, count }) => fault === 'token' && isRepeating && count >= loggedMin,
+  );
+  return findMeasuredMembers(evidence).flatMap((measured) => {
+    const { name, member } = measured;
+    const own = member === findMemberOnHost(evidence) ? logged : undefined;
+    const signs = [
+      own !== undefined || hasSteadyRequests(measured) ? describeVainRequests(measured) : undefined,
+      own && `it logged ${formatNumber(own.count)} × "${own.reason}" in a minute`,
+    ].filter((sign) => sign !== undefined);
+    return signs.length === 0
+      ? []
+      : {
+          severity: signs.length > 1 ? 'warning' : 'ok',
+          code: 'requests-refused',
+          subject: name,
+          title: `${name} ${signs.length > 1 ? 'refuses' : 'may be refusing'} a client's watches`,
+          why: 'a client whose watch is refused misses changes',
+          evidence: signs,
+          next: "read the client's log. If its token is invalid, make it log in again, or restart it. Otherwise check its permissions and its start revision",
+        };
+  });
+}
+
+/** Triage replays recent writes with short watches. Only a client keeps up such a rate since the member's start. */
+function hasSteadyRequests({ metrics: { readings, uptimeMs = Infinity } }: MeasuredMember): boolean {
+  const total = readings.at(-2)?.calls?.get('Watch')?.requests ?? 0;
+  return total >= (requestsMin.perSecond * uptimeMs) / 1000;
+}
+
+function describeVainRequests({ metrics }: MeasuredMember): string | undefined {
+  const [earlier, later] = metrics.readings.slice(-2);
+  const load = earlier?.watchers === 0 && later?.watchers === 0 ? measureLoad(earlier, later) : undefined;
+  const rate = load?.calls?.get('Watch')?.requests ?? 0;
+  return rate >= requestsMin.perSecond && Math.round(rate * (load?.seconds ?? 0)) >= requestsMin.count
+    ? `watch requests arrive at ${perSecond(rate)}, but it has no watcher`
+    : undefined;
 }
