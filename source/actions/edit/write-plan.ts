@@ -6,9 +6,13 @@ import { byteSize, duration, formatNumber, hexLease } from '../../base/text/quan
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { mapProse, message, type Text } from '../../messages/message.js';
 import { createKeysCommand, onExamined, type TypedCommand } from '../../messages/typed-command.js';
-import { hasAlarm } from '../../triage/evidence/cluster/storage.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { describeMissingMembers, findRespondingLeader, findRespondingMembers } from '../../triage/evidence/cluster/responding-members.js';
+import {
+  describeMissingMembers,
+  findRespondingLeader,
+  findRespondingMembers,
+} from '../../triage/evidence/cluster/responding-members.js';
+import { hasAlarm } from '../../triage/evidence/cluster/storage.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import type { KeysEffect } from '../plans/effects/effect.js';
 import { measureWrite } from '../plans/effects/write-volume.js';

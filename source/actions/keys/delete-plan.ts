@@ -4,15 +4,37 @@ import { safeText } from '../../base/text/safe-text.js';
 import { joinTexts, message } from '../../messages/message.js';
 import { comment } from '../../messages/script.js';
 import { createKeysCommand, type EtcdscopeCommand, onExamined } from '../../messages/typed-command.js';
-import { hasAlarm } from '../../triage/evidence/cluster/storage.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { describeMissingMembers } from '../../triage/evidence/cluster/responding-members.js';
-import { describeMissing, describeSelection, findSharedPrefix, isSelected, type KeySet, listBypassFlag, listParts, listPrefixFlag, nameKey } from '../edit/selection.js';
+import { hasAlarm } from '../../triage/evidence/cluster/storage.js';
+import {
+  describeMissing,
+  describeSelection,
+  findSharedPrefix,
+  isSelected,
+  type KeySet,
+  listBypassFlag,
+  listParts,
+  listPrefixFlag,
+  nameKey,
+} from '../edit/selection.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { addVolumes, noWrites, type WriteVolume } from '../plans/effects/write-volume.js';
-import { failedChecks, type MaintenancePlan, type PlanCheck, type PlanResult, refuseFile, refusePlan } from '../plans/plan.js';
+import {
+  failedChecks,
+  type MaintenancePlan,
+  type PlanCheck,
+  type PlanResult,
+  refuseFile,
+  refusePlan,
+} from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
-import { checkSnapshot, describeSnapshot, planSnapshot, type SnapshotChoice } from '../plans/snapshot-first.js';
+import {
+  checkSnapshot,
+  describeSnapshot,
+  planSnapshot,
+  type SnapshotChoice,
+} from '../plans/snapshot-first.js';
 import type { KeySelection } from '../plans/undoable.js';
 import { chooseSnapshot, collectHostEvidence } from '../prepare/prepare-plan.js';
 import { type ChangeWork, createKeysStep, describeBatches } from './apply-changes.js';

@@ -1,13 +1,31 @@
 import { formatList } from '../../base/text/format-list.js';
 import { duration, formatCount, percent } from '../../base/text/quantities.js';
 import { message } from '../../messages/message.js';
+import type {
+  AlarmEvidence,
+  ClusterEvidence,
+  MemberEvidence,
+} from '../../triage/evidence/cluster/evidence.js';
+import {
+  describeMissingMembers,
+  describeRefusal,
+  findRespondingMembers,
+  findVoters,
+  labelOf,
+  memberLabel,
+} from '../../triage/evidence/cluster/responding-members.js';
 import { alarmsOf, fullRatio, measureQuotaUse } from '../../triage/evidence/cluster/storage.js';
-import type { AlarmEvidence, ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { describeMissingMembers, describeRefusal, findRespondingMembers, findVoters, labelOf, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
 import { listPlanMembers } from './compact-plan.js';
 import { confirmationFor } from './confirmation.js';
 import { type ClusterStep, type PlanCheck, type PlanMember, type PlanResult, refusePlan } from './plan.js';
-import { cautionCheck, checkCorruptAlarm, checkQuorum, checkResponding, failCheck, passCheck } from './plan-checks.js';
+import {
+  cautionCheck,
+  checkCorruptAlarm,
+  checkQuorum,
+  checkResponding,
+  failCheck,
+  passCheck,
+} from './plan-checks.js';
 import { defragmentPauseMs } from './space-estimate.js';
 
 /** Alarms that etcd raises by itself and never clears. */

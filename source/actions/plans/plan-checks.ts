@@ -5,12 +5,20 @@ import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { findFailure } from '../../host/probe-result.js';
 import type { Text } from '../../messages/message.js';
-import { hasAlarm, reclaimableBytes } from '../../triage/evidence/cluster/storage.js';
 import { hasDifferentData } from '../../triage/evidence/cluster/data-groups.js';
 import { findDefects, findFixedVersion } from '../../triage/evidence/cluster/defects.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { measureMargin } from '../../triage/evidence/cluster/margin.js';
-import { describeRefusal, findCutOffVoters, findLeader, findRespondingMembers, findVoters, isOutOfReach, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
+import {
+  describeRefusal,
+  findCutOffVoters,
+  findLeader,
+  findRespondingMembers,
+  findVoters,
+  isOutOfReach,
+  memberLabel,
+} from '../../triage/evidence/cluster/responding-members.js';
+import { hasAlarm, reclaimableBytes } from '../../triage/evidence/cluster/storage.js';
 import { judgeApplyLag, judgeRaftLag } from '../../triage/single-rules.js';
 import type { PlanCheck } from './plan.js';
 

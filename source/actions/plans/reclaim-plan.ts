@@ -10,20 +10,46 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { ProbeResult } from '../../host/probe-result.js';
 import { message, type Text } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
-import { hasAlarm, measureQuotaUse, reclaimableBytes } from '../../triage/evidence/cluster/storage.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { describeMissingMembers, findRespondingMembers, listStatuses, memberLabel, type RespondingMember } from '../../triage/evidence/cluster/responding-members.js';
+import {
+  describeMissingMembers,
+  findRespondingMembers,
+  listStatuses,
+  memberLabel,
+  type RespondingMember,
+} from '../../triage/evidence/cluster/responding-members.js';
+import { hasAlarm, measureQuotaUse, reclaimableBytes } from '../../triage/evidence/cluster/storage.js';
 import { listPlanMembers } from './compact-plan.js';
 import type { DatedTarget } from './compact-target.js';
 import { confirmationFor } from './confirmation.js';
 import { type DefragmentFacts, describeOrder, planDefragment } from './defragment-plan.js';
 import { checkDisarm } from './disarm-plan.js';
 import { checkDiskSpace } from './disk-checks.js';
-import { type ClusterStep, type PlanCheck, type PlanResult, type RefusedPlan, refuseFile, refusePlan } from './plan.js';
+import {
+  type ClusterStep,
+  type PlanCheck,
+  type PlanResult,
+  type RefusedPlan,
+  refuseFile,
+  refusePlan,
+} from './plan.js';
 import { cautionCheck, checkDefragment } from './plan-checks.js';
 import { chooseCompaction, mostlyLivePart, nearlyFullPart } from './reclaim-target.js';
-import { checkSnapshot, describeSnapshot, measureSnapshot, planSnapshot, type SnapshotChoice } from './snapshot-first.js';
-import { correctCurrentBytes, describeShrinking, estimateSpace, hasFreePages, type KeptSize, keepsMostHistory } from './space-estimate.js';
+import {
+  checkSnapshot,
+  describeSnapshot,
+  measureSnapshot,
+  planSnapshot,
+  type SnapshotChoice,
+} from './snapshot-first.js';
+import {
+  correctCurrentBytes,
+  describeShrinking,
+  estimateSpace,
+  hasFreePages,
+  type KeptSize,
+  keepsMostHistory,
+} from './space-estimate.js';
 
 export interface ReclaimFacts extends DefragmentFacts {
   /** The oldest revision that can still be read. */

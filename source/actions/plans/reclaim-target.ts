@@ -1,9 +1,9 @@
 /** Decides how much history `reclaim` drops. Revision numbers alone say little, because a restore can bump them. */
 
-import { hasAlarm, measureQuotaUse } from '../../triage/evidence/cluster/storage.js';
 import { revisionsToKeep } from '../../triage/evidence/cluster/default-arguments.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../../triage/evidence/cluster/responding-members.js';
+import { hasAlarm, measureQuotaUse } from '../../triage/evidence/cluster/storage.js';
 import { type DatedTarget, type RevisionRange, resolveTarget, tenthOf } from './compact-target.js';
 
 interface SpaceFacts {

@@ -1,10 +1,10 @@
 import { formatCount, percent } from '../../base/text/quantities.js';
 import { joinTexts, type Text } from '../../messages/message.js';
 import { onExamined, type TypedCommand } from '../../messages/typed-command.js';
-import { hasAlarm, measureKnownUse } from '../../triage/evidence/cluster/storage.js';
 import { nameSnapshot } from '../../triage/evidence/cluster/default-arguments.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findRespondingMembers, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
+import { hasAlarm, measureKnownUse } from '../../triage/evidence/cluster/storage.js';
 import type { MaintenancePlan } from './plan.js';
 import { mostlyLivePart, nearlyFullPart, testWriteRevisions } from './reclaim-target.js';
 import type { SizeChange } from './steps.js';

@@ -9,7 +9,6 @@ import { message } from '../../messages/message.js';
 import { comment } from '../../messages/script.js';
 import { onExamined, onOtherHost, withoutCluster } from '../../messages/typed-command.js';
 import { saveGroupCommand } from '../../triage/advise.js';
-import { hasAlarm } from '../../triage/evidence/cluster/storage.js';
 import { type DataGroup, findDataGroups } from '../../triage/evidence/cluster/data-groups.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
@@ -19,6 +18,7 @@ import {
   namesOf,
   quorumSize,
 } from '../../triage/evidence/cluster/responding-members.js';
+import { hasAlarm } from '../../triage/evidence/cluster/storage.js';
 import { describeData, findDownMember } from '../../triage/evidence/host/down-member.js';
 import { findHostEtcd, findMemberOnHost, isManagedCluster } from '../../triage/evidence/host/own-member.js';
 import { judgeData } from '../../triage/single-rules.js';

@@ -1,7 +1,10 @@
 import { byteSize, percent } from '../../base/text/quantities.js';
-import { hasAlarm, fullRatio, measureQuotaUse, quotaWarning } from '../../triage/evidence/cluster/storage.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { findRespondingMembers, type RespondingMember } from '../../triage/evidence/cluster/responding-members.js';
+import {
+  findRespondingMembers,
+  type RespondingMember,
+} from '../../triage/evidence/cluster/responding-members.js';
+import { fullRatio, hasAlarm, measureQuotaUse, quotaWarning } from '../../triage/evidence/cluster/storage.js';
 import { formatFacts } from '../../triage/evidence/facts.js';
 import { describeSqlSize } from '../../triage/evidence/sql-store/store.js';
 import type { Finding } from '../../triage/result/finding.js';

@@ -4,7 +4,6 @@ import { InvariantError } from '../../base/errors/invariant-error.js';
 import { formatList } from '../../base/text/format-list.js';
 import { formatCount } from '../../base/text/quantities.js';
 import type { OwnMember } from '../../local/cluster/own-members.js';
-import { hasAlarm } from '../../triage/evidence/cluster/storage.js';
 import type { ClusterEvidence, MemberStatus } from '../../triage/evidence/cluster/evidence.js';
 import { raftLag } from '../../triage/evidence/cluster/raft-lag.js';
 import {
@@ -14,6 +13,7 @@ import {
   listStatuses,
   quorumSize,
 } from '../../triage/evidence/cluster/responding-members.js';
+import { hasAlarm } from '../../triage/evidence/cluster/storage.js';
 import { type DrillId, drillMembersMin } from './drills.js';
 import type { DrillPosition, DrillStep } from './own-cluster.js';
 

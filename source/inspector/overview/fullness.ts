@@ -1,5 +1,5 @@
-import { hasAlarm } from '../../triage/evidence/cluster/storage.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { hasAlarm } from '../../triage/evidence/cluster/storage.js';
 import { findFullest } from '../components/database-size.js';
 
 /** The file of the fullest member, in bytes. */

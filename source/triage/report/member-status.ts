@@ -5,11 +5,11 @@ import { byteSize, formatNumber, hexId, percent, unknownText } from '../../base/
 import { safeText } from '../../base/text/safe-text.js';
 import type { MemberMetrics, Timing } from '../../etcd/metrics/member-metrics.js';
 import { findFailure } from '../../host/probe-result.js';
-import { alarmsOf, isAboutMember, measureQuotaUse } from '../evidence/cluster/storage.js';
 import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../evidence/cluster/evidence.js';
 import { chooseFigures } from '../evidence/cluster/measured-members.js';
 import { raftLag } from '../evidence/cluster/raft-lag.js';
 import { findRole, memberLabel } from '../evidence/cluster/responding-members.js';
+import { alarmsOf, isAboutMember, measureQuotaUse } from '../evidence/cluster/storage.js';
 
 const statusColumns = [
   { title: 'MEMBER' },

@@ -4,7 +4,7 @@ import { isUpgradeUnderWay, listConsequences } from '../result/consequences.js';
 import type { Diagnosis, Judgement } from '../result/diagnosis.js';
 import type { Finding } from '../result/finding.js';
 import { essentialRules, isEssential, isProblem, sortWorstFirst } from '../result/severity.js';
-import { isProvenCause, hasTrait } from '../result/traits.js';
+import { hasTrait, isProvenCause } from '../result/traits.js';
 import { unchecked } from './link.js';
 
 const essential = [...essentialRules.etcd, ...essentialRules.kubernetes];

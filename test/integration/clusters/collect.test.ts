@@ -8,8 +8,8 @@ import { initialMembers, summarizeMembers } from '../../../source/inspector/memb
 import { renderPlain } from '../../../source/messages/render.js';
 import { onExamined } from '../../../source/messages/typed-command.js';
 import { collectEvidence } from '../../../source/triage/collect/cluster/read-status.js';
-import { alarmsOf } from '../../../source/triage/evidence/cluster/storage.js';
 import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
+import { alarmsOf } from '../../../source/triage/evidence/cluster/storage.js';
 import type { Finding } from '../../../source/triage/result/finding.js';
 import { triageExitCode } from '../../../source/triage/result/outcome.js';
 import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';

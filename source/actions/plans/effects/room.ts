@@ -8,9 +8,13 @@ import { databaseStepBytes } from '../../../etcd/files/reserve.js';
 import { message, setting, type Text } from '../../../messages/message.js';
 import { placeSettings } from '../../../messages/render.js';
 import { onExamined } from '../../../messages/typed-command.js';
-import { hasAlarm, measureQuotaUse } from '../../../triage/evidence/cluster/storage.js';
 import type { ClusterEvidence, DiskEvidence } from '../../../triage/evidence/cluster/evidence.js';
-import { findRespondingMembers, memberLabel, type RespondingMember } from '../../../triage/evidence/cluster/responding-members.js';
+import {
+  findRespondingMembers,
+  memberLabel,
+  type RespondingMember,
+} from '../../../triage/evidence/cluster/responding-members.js';
+import { hasAlarm, measureQuotaUse } from '../../../triage/evidence/cluster/storage.js';
 import { usableBytes } from '../../../triage/evidence/disk/disk-space.js';
 import { findHostEtcd } from '../../../triage/evidence/host/own-member.js';
 import { findPageBytes } from '../page-size.js';

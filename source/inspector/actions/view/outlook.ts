@@ -1,13 +1,24 @@
 /** Says for each action what it would gain and cost now, or that it has nothing to do. */
 
-import { defragmentPauseMs, describeDropped, describeShrinking, estimateSpace, hasFreePages } from '../../../actions/plans/space-estimate.js';
+import {
+  defragmentPauseMs,
+  describeDropped,
+  describeShrinking,
+  estimateSpace,
+  hasFreePages,
+} from '../../../actions/plans/space-estimate.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { byteSize, duration, formatCount } from '../../../base/text/quantities.js';
 import type { Tone } from '../../../base/text/row.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { alarmsOf, hasAlarm } from '../../../triage/evidence/cluster/storage.js';
 import type { ClusterEvidence, MemberStatus } from '../../../triage/evidence/cluster/evidence.js';
-import { labelOf, listStatuses, mayBeHealthy, memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
+import {
+  labelOf,
+  listStatuses,
+  mayBeHealthy,
+  memberLabel,
+} from '../../../triage/evidence/cluster/responding-members.js';
+import { alarmsOf, hasAlarm } from '../../../triage/evidence/cluster/storage.js';
 import type { ActionItem } from '../list.js';
 import { findCompaction, type SpaceState } from '../space-state.js';
 import type { ActionsState } from '../state.js';

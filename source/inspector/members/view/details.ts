@@ -1,15 +1,27 @@
 /** Everything known about one member, as labelled lines. */
 
 import { wrap } from '../../../base/text/cells.js';
-import { byteSize, calendarDay, duration, formatAge, formatNumber, hexId } from '../../../base/text/quantities.js';
+import {
+  byteSize,
+  calendarDay,
+  duration,
+  formatAge,
+  formatNumber,
+  hexId,
+} from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { findFailure } from '../../../host/probe-result.js';
-import { isAboutMember } from '../../../triage/evidence/cluster/storage.js';
 import { describeMetrics } from '../../../triage/evidence/cluster/describe-metrics.js';
-import type { ClusterEvidence, MemberEvidence, MemberStatus, QuotaEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import type {
+  ClusterEvidence,
+  MemberEvidence,
+  MemberStatus,
+  QuotaEvidence,
+} from '../../../triage/evidence/cluster/evidence.js';
 import { describeDetour } from '../../../triage/evidence/cluster/responding-members.js';
+import { isAboutMember } from '../../../triage/evidence/cluster/storage.js';
 
 const labelWidth = 13;
 

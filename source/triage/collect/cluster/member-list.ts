@@ -3,11 +3,11 @@
 import type * as etcd from '../../../../proto/generated/etcdserverpb.js';
 import { compareHostNames } from '../../../base/text/natural-order.js';
 import { captureResult } from '../../../etcd/client/capture-result.js';
-import type { KnownMembers } from '../../../etcd/distributions/known-members.js';
+import type { KnownMember, KnownMembers } from '../../../etcd/distributions/known-members.js';
 import { buildProbeFailure, type ProbeFailureReason, type ProbeResult } from '../../../host/probe-result.js';
 import { requestStatus } from '../requests.js';
 import { requestMemberList } from './other-clusters.js';
-import { type ListedMember, type ProbeContext, retryOnOthers } from './probe-context.js';
+import { type ProbeContext, retryOnOthers } from './probe-context.js';
 
 /** `etcd grpc-proxy` lists the proxies, which have no ids, instead of the members. */
 export const proxiedList = buildProbeFailure(
@@ -86,13 +86,13 @@ async function recognize(
   return known.recognize({ ...status.value, endpoint, peerUrls, hasLeader });
 }
 
-export function toListedMember(member: etcd.Member): ListedMember {
+export function toListedMember(member: etcd.Member): KnownMember {
   const { id, name, clientURLs, peerURLs, isLearner } = member;
   return { id, name, clientUrls: clientURLs, peerUrls: peerURLs, isLearner };
 }
 
 /** Sorts members by name, and members without a name last. etcd sorts them by id. */
-function compareByName(one: ListedMember, other: ListedMember): number {
+function compareByName(one: KnownMember, other: KnownMember): number {
   if (one.name === '' || other.name === '') {
     return Number(one.name === '') - Number(other.name === '');
   }
@@ -102,7 +102,7 @@ function compareByName(one: ListedMember, other: ListedMember): number {
 /** A member list, and the cluster it belongs to. */
 interface Listing {
   readonly clusterId: bigint | undefined;
-  readonly members: readonly ListedMember[];
+  readonly members: readonly KnownMember[];
   readonly isUndecided: boolean;
 }
 
@@ -121,6 +121,6 @@ export async function recallMembers({
     : { members: known.members.toSorted(compareByName), sources: known.sources };
 }
 
-export function toEndpointMember(endpoint: string): ListedMember {
+export function toEndpointMember(endpoint: string): KnownMember {
   return { id: undefined, name: '', clientUrls: [endpoint], peerUrls: [], isLearner: false };
 }

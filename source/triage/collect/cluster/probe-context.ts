@@ -11,9 +11,6 @@ export interface ProbeContext extends ProbePorts {
   readonly rereadsCertificates: boolean;
 }
 
-/** A member from the member list, or an endpoint when there is no list. */
-export type ListedMember = Pick<MemberEvidence, 'id' | 'name' | 'clientUrls' | 'peerUrls' | 'isLearner'>;
-
 /** The status that an endpoint returned, or the reason why it returned none. */
 export interface EndpointResult {
   readonly endpoint: string;

@@ -2,6 +2,7 @@ import type { EtcdClient } from '../../../etcd/client/api.js';
 import { captureResult } from '../../../etcd/client/capture-result.js';
 import { normalizeUrl } from '../../../etcd/client/cluster-vote.js';
 import { ignoreDenied } from '../../../etcd/client/read-failure.js';
+import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import { isRenewalDue } from '../../../host/credentials/validity.js';
 import { buildProbeFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
 import type {
@@ -15,6 +16,7 @@ import type {
 import { extendHistory } from '../../evidence/cluster/history.js';
 import {
   advertisesLoopback,
+  isDown,
   isInconclusive,
   isListedAsNew,
   mayBeHealthy,
@@ -24,13 +26,7 @@ import { createTimeoutSignal, type ProbePorts, requestStatus } from '../requests
 import { findRevisionConflict } from './compare-data.js';
 import { listMembers, proxiedList, recallMembers } from './member-list.js';
 import { buildOtherClusterResult, dropForeignStatus, findOtherClusters } from './other-clusters.js';
-import {
-  callOptions,
-  type EndpointResult,
-  type ListedMember,
-  type ProbeContext,
-  retryOnOthers,
-} from './probe-context.js';
+import { callOptions, type EndpointResult, type ProbeContext, retryOnOthers } from './probe-context.js';
 
 /**
  * Probes the whole cluster once. It reads the member list from any member, asks every member for its status
@@ -171,7 +167,7 @@ interface ProbedMember {
 
 async function probeAllMembers(
   context: ProbeContext,
-  listed: readonly ListedMember[],
+  listed: readonly KnownMember[],
   clusterId: bigint | undefined,
 ): Promise<{ readonly asked: readonly ProbedMember[]; readonly results: readonly EndpointResult[] }> {
   const advertised = new Set(listed.flatMap(({ clientUrls }) => clientUrls.map(normalizeUrl)));
@@ -204,7 +200,7 @@ async function probeEndpoint(context: ProbeContext, endpoint: string): Promise<E
 
 async function probeMember(
   context: ProbeContext,
-  listed: ListedMember,
+  listed: KnownMember,
   pending: readonly Promise<EndpointResult>[],
   clusterId: bigint | undefined,
   hasLoopbackOnly: boolean,
@@ -233,7 +229,7 @@ async function probeMember(
     isLearner: listed.isLearner || (listed.id === undefined && status.known && status.value.isLearner),
     endpoint,
     route,
-    ...(route === 'configured' && advertised.some(isUnanswered) && { isAdvertisedSilent: true as const }),
+    ...(route === 'configured' && advertised.some(isDown) && { isAdvertisedSilent: true as const }),
     ...(route !== 'advertised' && withheld !== undefined && !isLost && { isWithheld: true as const }),
     status,
     ...(await readCertificate(context, endpoint, hadHandshake(status), before)),
@@ -241,9 +237,6 @@ async function probeMember(
   };
   return { member, results: hasLoopbackOnly ? [] : advertised };
 }
-
-const isUnanswered = ({ status }: EndpointResult): boolean =>
-  !status.known && ['timeout', 'unreachable'].includes(status.why.reason);
 
 /**
  * True if the member got as far as a TLS handshake, so that its certificate can be read. This includes a member that
@@ -257,7 +250,7 @@ function hadHandshake(status: ProbeResult<MemberStatus>): boolean {
  * True when the response is from this member. Ids are compared because a loopback URL that a member on another
  * host advertises leads to our own host.
  */
-function isMember({ status }: EndpointResult, { id }: ListedMember, clusterId: bigint | undefined): boolean {
+function isMember({ status }: EndpointResult, { id }: KnownMember, clusterId: bigint | undefined): boolean {
   if (!status.known || (clusterId !== undefined && status.value.clusterId !== clusterId)) {
     return false;
   }
@@ -277,7 +270,7 @@ function isSecure(url: string): boolean {
 }
 
 function buildNotProbedResult(
-  { id, name, clientUrls: [url] }: ListedMember,
+  { id, name, clientUrls: [url] }: KnownMember,
   hasLoopbackOnly: boolean,
 ): ProbeResult<never> {
   const skip = (reason: string) => buildProbeFailure('not-asked', reason);
@@ -349,7 +342,7 @@ async function readCertificate(
 
 function findUnlistedMembers(
   results: readonly EndpointResult[],
-  listed: readonly ListedMember[],
+  listed: readonly KnownMember[],
   clusterId: bigint | undefined,
 ): readonly UnlistedMember[] {
   const ids = new Set(listed.map(({ id }) => id));

@@ -1,20 +1,20 @@
 import { stat } from 'node:fs/promises';
 import { errorCode } from '../../../../node-core/shared/disk-error.js';
 import { findLockHolder } from '../../../../node-core/shared/file-lock.js';
+import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { findCgroupUnit } from '../../../host/cgroups.js';
 import { dropIfUnread, ignoreFailedReads } from '../../../host/failed-reads.js';
 import type { HostFiles } from '../../../host/host-files.js';
+import type { LimitSource } from '../../../host/load/cgroup-limits.js';
 import { rankCompetitors, sampleProcesses } from '../../../host/load/competitors.js';
 import { findProcessOwner } from '../../../host/load/process-owner.js';
 import { measureResources, type Resource, sampleResources } from '../../../host/load/resources.js';
 import { observe } from '../../../host/observe.js';
 import { buildProbeFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
+import { findUnitSetting } from '../../../host/systemd/find-setting.js';
 import type { HostLoad, HostLoadEvidence, LimitOrigin } from '../../evidence/load/evidence.js';
 import { measureClients, readConnections } from './connections.js';
-import { safeText } from '../../../base/text/safe-text.js';
-import { findCgroupUnit } from '../../../host/cgroups.js';
-import type { LimitSource } from '../../../host/load/cgroup-limits.js';
-import { findUnitSetting } from '../../../host/systemd/find-setting.js';
 
 /** Reading `/proc/PID/io` waits for a process that hangs. */
 const scanTimeoutMs = 5_000;

@@ -4,6 +4,7 @@
  * "witness": its metrics show whether it has a peer connection to the unreachable member.
  */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { MetricsReading } from '../../../etcd/metrics/reading.js';
 import { buildProbeFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../../evidence/cluster/evidence.js';
@@ -11,7 +12,6 @@ import { advertisesLoopback, isUnpublished, isUnstarted } from '../../evidence/c
 import { findLocalOf } from '../../evidence/host/own-member.js';
 import type { EndpointResult, ProbeContext } from '../cluster/probe-context.js';
 import { requestMetrics } from '../requests.js';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 type Contact = NonNullable<MemberEvidence['contact']>;
 

@@ -8,28 +8,33 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { findRaftSnapshots } from '../../../../node-core/formats/raft-snapshot.js';
 import { findSegments } from '../../../../node-core/formats/wal/segment-name.js';
+import { stateDirectory } from '../../../base/files/state-directory.js';
+import { userHome } from '../../../base/files/user-home.js';
 import { formatEndpointUrl, parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
-import { sharesUrl, plainUrl } from '../../../etcd/connect/members/member-urls.js';
-import { addClientUrls, addMember, createMember, listConfigured } from '../../../etcd/connect/members/merge-members.js';
+import { KnownClusters } from '../../../etcd/connect/members/known-clusters.js';
+import { plainUrl, sharesUrl } from '../../../etcd/connect/members/member-urls.js';
+import {
+  addClientUrls,
+  addMember,
+  createMember,
+  listConfigured,
+} from '../../../etcd/connect/members/merge-members.js';
 import type { MemberSearch } from '../../../etcd/connect/members/read-members.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
+import { distributionOf } from '../../../etcd/distributions/registry.js';
 import type { Rescue } from '../../../etcd/identity/compare-clusters.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { findDataPaths } from '../../../host/member-data/member-data.js';
 import { readDatabase, readRaftSnapshot } from '../../../host/member-data/membership.js';
+import { readStoredCluster } from '../../../host/member-data/stored-cluster.js';
 import { listAddedMembers, readWalChanges } from '../../../host/member-data/wal.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { listHostsAtPort } from '../../../host/network/sockets.js';
 import { observeOrDefault } from '../../../host/observe.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
-import { stateDirectory } from '../../../base/files/state-directory.js';
-import { userHome } from '../../../base/files/user-home.js';
-import { KnownClusters } from '../../../etcd/connect/members/known-clusters.js';
-import { distributionOf } from '../../../etcd/distributions/registry.js';
-import { readStoredCluster } from '../../../host/member-data/stored-cluster.js';
 import { ageOfDataMaxMs } from '../../evidence/data-directories/earlier-data.js';
+import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 
 interface Sources extends Omit<MemberSearch, 'canGuess'> {
   readonly rescues: readonly Rescue[];

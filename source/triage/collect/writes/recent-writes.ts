@@ -169,7 +169,7 @@ export async function measureWriteRates(
   read: Result,
 ): Promise<Pick<ClusterEvidence, 'recentWrites' | 'databaseSizes'>> {
   // The writes that fill a database fast can also make the replay time out.
-  const recent = read?.known === true ? read.value : undefined;
+  const recent = findValue(read);
   const filling = findRespondingMembers(evidence).find((responding) => {
     const quota = measureQuotaUse(responding);
     return quota?.assumed === false && mayFillFast(evidence.history, responding, quota.bytes, recent);
@@ -222,7 +222,7 @@ async function countNewWrites(ports: WritePorts, busy: BusyKey, sinceMs: number)
   const response = await captureResult(
     ports.client.kv.range(request, { signal: createTimeoutSignal(ports) }),
   );
-  const now = response.known ? response.value.kvs[0] : undefined;
+  const now = findValue(response)?.kvs[0];
   return now?.createRevision === busy.createRevision
     ? { ...busy, watched: { writes: now.version - busy.version, ms: ports.nowMs() - sinceMs } }
     : busy;

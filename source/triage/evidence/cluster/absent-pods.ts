@@ -1,9 +1,6 @@
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { mayRun } from './margin.js';
-import { hasNeverRun, isRunning, isUnpublished, mayVoteUnpublished } from './responding-members.js';
-
-export const isDown = ({ status }: MemberEvidence): boolean =>
-  !status.known && ['unreachable', 'timeout'].includes(status.why.reason);
+import { hasNeverRun, isDown, isRunning, isUnpublished, mayVoteUnpublished } from './responding-members.js';
 
 /** Lists the voters that are down or may never have started, and the learners that have never started. */
 export const listAbsentPods = (evidence: ClusterEvidence): readonly MemberEvidence[] =>

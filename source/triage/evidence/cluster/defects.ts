@@ -5,7 +5,8 @@ import { parseVersion } from '../../../../node-core/shared/etcd-version.js';
  */
 export interface Defect {
   readonly minor: number;
-  readonly firstPatch: number;
+  /** Missing if the minor version has had it from its first release. */
+  readonly firstPatch?: number;
   readonly fixedPatch: number;
   readonly what: string;
   /**
@@ -22,7 +23,6 @@ export interface Defect {
 
 const whileReceiving = {
   what: 'a member that is defragmented while it receives a Raft snapshot can be corrupted',
-  firstPatch: 0,
   affects: 'cluster',
   isOfDefragmentation: true,
   isGuarded: true,
@@ -35,20 +35,17 @@ const withAuth = {
 
 const whenAlone = {
   what: 'a single voting member can lose a write that it has acknowledged when it is killed',
-  firstPatch: 0,
   affects: 'single',
 } as const;
 
 const whileCompacting = {
   what: 'the revision of a member can go back when it is killed during a compaction',
-  firstPatch: 0,
   affects: 'all',
   isRare: true,
 } as const;
 
 const withStalledLeader = {
   what: 'a former leader whose disk stalled can revoke live leases, which deletes their keys',
-  firstPatch: 0,
   affects: 'cluster',
   isRare: true,
 } as const;
@@ -58,7 +55,6 @@ const defects: readonly Defect[] = [
   // 11613
   {
     minor: 4,
-    firstPatch: 0,
     fixedPatch: 4,
     what: 'a defragmentation after an interrupted one can corrupt the database',
     affects: 'all',
@@ -67,7 +63,6 @@ const defects: readonly Defect[] = [
   // 11652
   {
     minor: 4,
-    firstPatch: 0,
     fixedPatch: 8,
     what: 'a member that restarts while auth is enabled can hold different data afterwards',
     affects: 'cluster',
@@ -75,7 +70,6 @@ const defects: readonly Defect[] = [
   // 11888
   {
     minor: 4,
-    firstPatch: 0,
     fixedPatch: 8,
     what: 'a member that is killed while it saves a Raft snapshot may not start again',
     affects: 'all',
@@ -100,14 +94,12 @@ const defects: readonly Defect[] = [
   },
   {
     minor: 5,
-    firstPatch: 0,
     fixedPatch: 3,
     what: 'committed writes can be lost when a member is killed under load',
     affects: 'all',
   },
   {
     minor: 5,
-    firstPatch: 0,
     fixedPatch: 6,
     what: 'a member that is killed while it defragments can hold different data afterwards',
     affects: 'cluster',
@@ -132,7 +124,7 @@ export function findDefects(
   const voters = members.filter(({ isLearner }) => !isLearner).length;
   const isAffected = { all: true, cluster: members.length > 1, single: voters === 1 };
   return defects.filter(
-    ({ minor, firstPatch, fixedPatch, affects }) =>
+    ({ minor, firstPatch = 0, fixedPatch, affects }) =>
       version.minor === minor &&
       version.patch >= firstPatch &&
       version.patch < fixedPatch &&

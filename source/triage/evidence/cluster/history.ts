@@ -1,4 +1,5 @@
 import type {
+  ClusterEvidence,
   ClusterHistory,
   LeaderChange,
   LeaderSeen,
@@ -25,10 +26,7 @@ export interface MembersProbe {
 }
 
 /** The history so far, and the members as the previous probe found them. */
-export interface PreviousProbe {
-  readonly history: ClusterHistory;
-  readonly members: readonly MemberEvidence[];
-}
+export type PreviousProbe = Pick<ClusterEvidence, 'history' | 'members'>;
 
 /** Adds one probe to the history: what changed since the previous probe, and the figures of this probe. */
 export function extendHistory(before: PreviousProbe | undefined, probe: MembersProbe): ClusterHistory {

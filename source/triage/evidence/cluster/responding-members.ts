@@ -27,6 +27,9 @@ export const findRespondingMembers = cacheLast((evidence: ClusterEvidence): read
 export const isRunning = ({ status, contact }: MemberEvidence): boolean =>
   status.known || contact?.isConnected === true;
 
+export const isDown = ({ status }: Pick<MemberEvidence, 'status'>): boolean =>
+  !status.known && ['unreachable', 'timeout'].includes(status.why.reason);
+
 export const isOutOfReach = ({ status }: MemberEvidence): boolean =>
   !status.known && status.why.reason === 'out-of-reach';
 

@@ -7,7 +7,7 @@ import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { findValue } from '../../../host/probe-result.js';
 import { findHostEtcd, findLocal, findStatefulSet, listListenedUrls } from '../host/own-member.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
-import { namesOf } from './responding-members.js';
+import { isDown, namesOf } from './responding-members.js';
 
 export interface SilentEndpoints {
   /** `nothing responds at URL`. */
@@ -42,11 +42,8 @@ export function findSilentEndpoints(evidence: ClusterEvidence): SilentEndpoints 
     : { title, isForeign, isLikelyTunnel: isLocal && !mayBeOwn };
 }
 
-const isSilentEndpoint = ({ id, peerUrls, status }: MemberEvidence): boolean =>
-  id === undefined &&
-  peerUrls.length === 0 &&
-  !status.known &&
-  ['unreachable', 'timeout'].includes(status.why.reason);
+const isSilentEndpoint = (member: MemberEvidence): boolean =>
+  member.id === undefined && member.peerUrls.length === 0 && isDown(member);
 
 const defaultClientUrl = 'http://127.0.0.1:2379';
 const portOf = (url: string) => parseEndpointUrl(url)?.port;

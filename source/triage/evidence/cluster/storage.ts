@@ -1,8 +1,8 @@
 /** Questions about the members' databases: their quota, their free pages and their alarms. */
 
 import { defaultQuotaBytes } from '../../../etcd/distributions/installation.js';
-import type { MemberStatus, AlarmEvidence, ClusterEvidence } from './evidence.js';
-import { type RespondingMember, findRespondingMembers } from './responding-members.js';
+import type { AlarmEvidence, ClusterEvidence, MemberStatus } from './evidence.js';
+import { findRespondingMembers, type RespondingMember } from './responding-members.js';
 
 export const quotaWarning = 0.8;
 /** A member that uses this share of its quota counts as full. */

@@ -26,6 +26,9 @@ import type { PeerPaths } from '../peers/evidence.js';
 export const findLocal = (evidence: ClusterEvidence | undefined): LocalInstallation | undefined =>
   evidence?.installations?.[evidence.focus ?? 0];
 
+/** The log of this host's running member. Undefined if it was not read. */
+export const findOwnLog = (evidence: ClusterEvidence) => findValue(findLocal(evidence)?.log);
+
 /** True if the start of any local member was examined, because it does not serve. */
 export const hasFailedStart = (evidence: ClusterEvidence | undefined): boolean =>
   evidence?.installations?.some(({ start }) => start !== undefined) === true;
@@ -203,7 +206,7 @@ export function mayLeadTo(url: string, served: readonly string[]): boolean {
 
 /** Quotes the most repeated recent error of this host's member, as a part of a finding's evidence. */
 export function describeRepeatedError(evidence: ClusterEvidence): readonly string[] {
-  const error = findValue(findLocal(evidence)?.log)?.repeatedError;
+  const error = findOwnLog(evidence)?.repeatedError;
   return error === undefined ? [] : [`its log has ${error.count} × "${error.line}"`];
 }
 

@@ -1,8 +1,8 @@
 import { cacheLast } from '../../../base/cache-last.js';
-import { hasAlarm } from '../cluster/storage.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { isQuorumLost } from '../cluster/quorum.js';
 import { findRespondingMembers, isSilent } from '../cluster/responding-members.js';
+import { hasAlarm } from '../cluster/storage.js';
 import type { KubernetesEvidence } from './evidence.js';
 
 type EtcdOutage =

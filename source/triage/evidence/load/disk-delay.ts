@@ -1,9 +1,9 @@
 /** Grades the disk of each member, from its metrics and from the log of this host's member. */
 
 import { cacheLast } from '../../../base/cache-last.js';
+import { sumOf } from '../../../base/collections.js';
 import { formatAge, formatCount, minuteMs, shortDuration } from '../../../base/text/quantities.js';
 import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics.js';
-import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import {
   areSlow,
@@ -15,7 +15,7 @@ import {
   formatTimings,
 } from '../cluster/measured-members.js';
 import { memberLabel } from '../cluster/responding-members.js';
-import { findLocal, findMemberOnHost } from '../host/own-member.js';
+import { findMemberOnHost, findOwnLog } from '../host/own-member.js';
 import { stallWindowMs } from '../logs/evidence.js';
 import { isFailing } from './failing-members.js';
 
@@ -89,14 +89,13 @@ const requestTimeoutMs = 7_000;
 
 /** Lists the recent syncs that outlasted the request timeout. A process that was frozen once logs one, which does not count. */
 export function listLongStallsMs(evidence: ClusterEvidence, member: MemberEvidence): readonly number[] {
-  const syncsMs =
-    (member === findMemberOnHost(evidence) && findValue(findLocal(evidence)?.log)?.earlierSyncsMs) || [];
+  const syncsMs = (member === findMemberOnHost(evidence) && findOwnLog(evidence)?.earlierSyncsMs) || [];
   const longMs = syncsMs.filter((ms) => ms > requestTimeoutMs);
   return longMs.length < stallsMin ? [] : longMs;
 }
 
 const listLoggedSyncsMs = (evidence: ClusterEvidence, member: MemberEvidence): readonly number[] =>
-  (member === findMemberOnHost(evidence) && findValue(findLocal(evidence)?.log)?.stalledSyncsMs) || [];
+  (member === findMemberOnHost(evidence) && findOwnLog(evidence)?.stalledSyncsMs) || [];
 
 function gradeMetrics(evidence: ClusterEvidence, member: MemberEvidence): readonly DiskDelay[] {
   const metrics = findMetrics(evidence, member);
@@ -104,8 +103,7 @@ function gradeMetrics(evidence: ClusterEvidence, member: MemberEvidence): readon
     return [];
   }
   const isOnHost = member === findMemberOnHost(evidence);
-  const hasLoggedSync =
-    isOnHost && (findValue(findLocal(evidence)?.log)?.slowRequests?.syncsMs.length ?? 0) > 0;
+  const hasLoggedSync = isOnHost && (findOwnLog(evidence)?.slowRequests?.syncsMs.length ?? 0) > 0;
   const writes = diskWrites.map((write) => gradeWrites(metrics, write, hasLoggedSync));
   const isHarmful = isOnHost && hasSlowRequests(evidence) && isFarTooSlow(metrics, hasLoggedSync);
   const isSlowNow = writes.some(({ grade, figures }) => grade === 'warning' && figures?.period === 'recent');
@@ -149,10 +147,7 @@ const areStillSlow = (
   (describesPresent(metrics, figures) || hasLoggedSync || (metrics[write]?.recent?.p99Ms ?? 0) > limitMs);
 
 const hasSlowRequests = (evidence: ClusterEvidence): boolean =>
-  (findValue(findLocal(evidence)?.log)?.slowRequests?.groups ?? []).reduce(
-    (sum, { count }) => sum + count,
-    0,
-  ) >= slowMin;
+  sumOf(findOwnLog(evidence)?.slowRequests?.groups ?? [], ({ count }) => count) >= slowMin;
 
 function gradeWrites(
   metrics: MemberMetrics,
@@ -195,7 +190,7 @@ function hasStalled(metrics: MemberMetrics): boolean {
   const stalled = diskWrites
     .flatMap((write) => metrics[write]?.recent ?? [])
     .filter(({ histogram }) => estimateMs(histogram, 0.5) > stallMs);
-  return stalled.reduce((sum, { count }) => sum + count, 0) >= stallsMin;
+  return sumOf(stalled, ({ count }) => count) >= stallsMin;
 }
 
 /** True if a write has ever stalled since the member was started. */

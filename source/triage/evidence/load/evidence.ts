@@ -1,11 +1,7 @@
 import type { MemberMetrics } from '../../../etcd/metrics/member-metrics.js';
 import type { Competitor } from '../../../host/load/competitors.js';
 import type { Resource, ResourceUse } from '../../../host/load/resources.js';
-
-/** A measurement, or the reason why it is missing. */
-type Measured<T> =
-  | { readonly known: true; readonly value: T }
-  | { readonly known: false; readonly why: { readonly message: string } };
+import type { ProbeResult } from '../../../host/probe-result.js';
 
 /** Measurements over a few seconds, which show why a cluster is slow. */
 export interface LoadEvidence extends HostLoadEvidence {
@@ -17,9 +13,9 @@ export interface LoadEvidence extends HostLoadEvidence {
 
 export interface HostLoadEvidence {
   /** Undefined unless a member runs on this host. */
-  readonly host?: Measured<HostLoad> | undefined;
+  readonly host?: ProbeResult<HostLoad> | undefined;
   /** The clients of that member, the busiest first. Only measured by a thorough measurement. */
-  readonly clients?: Measured<readonly ClientTraffic[]> | undefined;
+  readonly clients?: ProbeResult<readonly ClientTraffic[]> | undefined;
 }
 
 /** The resources of this host's member. */

@@ -2,10 +2,9 @@
  * Decides whether the load must be measured for longer, and for how long. A healthy cluster needs no such measurement.
  */
 
-import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import { findMeasuredMembers } from '../cluster/measured-members.js';
-import { findLocal, findMemberOnHost } from '../host/own-member.js';
+import { findMemberOnHost, findOwnLog } from '../host/own-member.js';
 import { findBusyMembers } from './busy-members.js';
 import { diskWarningMs, diskWrites, findDiskDelays, hasEverStalled } from './disk-delay.js';
 import { listUnresponsive } from './failing-members.js';
@@ -33,7 +32,7 @@ export function planMeasurement(evidence: ClusterEvidence): MeasurementPlan | un
   const shortage = findShortage(evidence);
   const own = findMemberOnHost(evidence);
   const ownDisk = findDiskDelays(evidence).find(({ member }) => member === own);
-  const hasSlowRequests = findValue(findLocal(evidence)?.log)?.slowRequests !== undefined;
+  const hasSlowRequests = findOwnLog(evidence)?.slowRequests !== undefined;
   const wasTooShort = evidence.load?.host?.known === true && findHostLoad(evidence) === undefined;
   const isDiskContended = (findHostLoad(evidence)?.pressure?.io ?? 0) >= ioPressureMin;
   const hasSlowWrite = measured.some(({ metrics }) =>

@@ -1,10 +1,9 @@
 /** Decides whether a command waits to see if refusals last. It has seen about a second, and a client may retry less often. */
 
 import { measureLoad } from '../../../etcd/metrics/load.js';
-import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { findMeasuredMembers } from '../cluster/measured-members.js';
-import { findLocal } from '../host/own-member.js';
+import { findOwnLog } from '../host/own-member.js';
 import {
   type CallSample,
   countRefusals,
@@ -45,7 +44,7 @@ export const isStillRefusing = (evidence: ClusterEvidence): boolean =>
 export function mayBeRefusing(evidence: ClusterEvidence): boolean {
   const calls = listRecentCalls(evidence);
   const recent = countRefusals(calls);
-  const logged = findValue(findLocal(evidence)?.log)?.refusals ?? [];
+  const logged = findOwnLog(evidence)?.refusals ?? [];
   const isFrequent = (total: Refusal): boolean =>
     isHarmful(total) && total.unexplained >= Math.max(totalMin.count, totalMin.perSecond * total.seconds);
   const isLoggedNow = ({ fault }: Refusal): boolean =>

@@ -1,6 +1,6 @@
-import type { ClusterEvidence, SqlStoreEvidence } from '../cluster/evidence.js';
 import { byteSize } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import type { ClusterEvidence, SqlStoreEvidence } from '../cluster/evidence.js';
 import { findRespondingMembers } from '../cluster/responding-members.js';
 
 /** More revisions than this may be a backlog of compaction. kine always keeps a tenth of this number. */

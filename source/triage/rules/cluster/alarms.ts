@@ -2,15 +2,24 @@ import { formatList } from '../../../base/text/format-list.js';
 import { byteSize, percent } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { onExamined } from '../../../messages/typed-command.js';
-import { alarmsOf, hasAlarm, fullRatio, measureKnownUse } from '../../evidence/cluster/storage.js';
 import type { AlarmEvidence, ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findRespondingMembers, labelOf, type RespondingMember } from '../../evidence/cluster/responding-members.js';
+import {
+  findRespondingMembers,
+  labelOf,
+  type RespondingMember,
+} from '../../evidence/cluster/responding-members.js';
+import { alarmsOf, fullRatio, hasAlarm, measureKnownUse } from '../../evidence/cluster/storage.js';
 import type { Facts } from '../../evidence/facts.js';
 import { describeFillingLeases } from '../../evidence/writes/lease-space.js';
 import { wholeCluster } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
-import { adviseMissingVoters, freeSpaceCommands, revokeUnusedAdvice, saveSnapshotCommand } from '../steps/advised-commands.js';
+import {
+  adviseMissingVoters,
+  freeSpaceCommands,
+  revokeUnusedAdvice,
+  saveSnapshotCommand,
+} from '../steps/advised-commands.js';
 
 const codes = ['nospace-alarm', 'stale-nospace-alarm', 'corrupt-alarm', 'other-alarm'] as const;
 type Code = (typeof codes)[number];

@@ -6,7 +6,7 @@ import { listDefragmentationSigns, waitForDefragmentation } from '../../evidence
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findMemberOnHost, findOwnLog } from '../../evidence/host/own-member.js';
 import type { Stall } from '../../evidence/load/stalls.js';
 import { adviseOnDefragmentations, defragmentationImpact } from '../logs/slow-requests.js';
 import { defineRule, type Verdict } from '../rule.js';
@@ -66,7 +66,7 @@ function judgeStall(
   const { startMs, endMs, silentMs, isOver } = stall;
   const name = memberLabel(member);
   const isOwn = member === findMemberOnHost(evidence);
-  const defragmentation = (isOwn ? findValue(findLocal(evidence)?.log)?.defragmentations : undefined)?.find(
+  const defragmentation = (isOwn ? findOwnLog(evidence)?.defragmentations : undefined)?.find(
     (each) => Math.min(each.endMs, endMs) - Math.max(each.endMs - each.tookMs, startMs) >= silentMs / 2,
   );
   const mayBeStart = defragmentation === undefined && mayHaveRestarted(member, stall);

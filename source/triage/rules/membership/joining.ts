@@ -1,13 +1,12 @@
-import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { isUnstarted, memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findLocal } from '../../evidence/host/own-member.js';
+import { findOwnLog } from '../../evidence/host/own-member.js';
 import { type Finding, isAbout } from '../../result/finding.js';
 
 /** The members that were added within the last minute, as far as this host's log shows. */
 export const listJoining = (evidence: ClusterEvidence): readonly MemberEvidence[] =>
   evidence.members.filter(
-    ({ id }) => id !== undefined && findValue(findLocal(evidence)?.log)?.addedIds?.includes(id.toString(16)),
+    ({ id }) => id !== undefined && findOwnLog(evidence)?.addedIds?.includes(id.toString(16)),
   );
 
 /** Downgrades the warnings that every normal join causes to `ok`, for a minute after the member was added. */

@@ -1,10 +1,9 @@
 import { formatCount } from '../../../base/text/quantities.js';
-import { findValue } from '../../../host/probe-result.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand, onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
+import { findOwnLog, findServingOnHost } from '../../evidence/host/own-member.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
 export const membershipRule = defineRule('membership', 'members', ['other-cluster-calls'], judgeMembership);
@@ -17,7 +16,7 @@ function judgeMembership(evidence: ClusterEvidence): readonly Verdict<'other-clu
   if (member === undefined || !membership.known || split?.rivals.length !== 0 || otherClusters.length > 0) {
     return [];
   }
-  const mismatch = findValue(findLocal(evidence)?.log)?.clusterMismatch;
+  const mismatch = findOwnLog(evidence)?.clusterMismatch;
   if (mismatch === undefined && split.unfinished !== undefined) {
     return [reportUnknown('whether a second cluster runs', split.unfinished)];
   }

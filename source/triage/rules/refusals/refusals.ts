@@ -1,18 +1,17 @@
 import { formatAge, formatNumber, percent, perSecond } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { findValue } from '../../../host/probe-result.js';
+import { measureLoad } from '../../../etcd/metrics/load.js';
 import { message, setting, type Text } from '../../../messages/message.js';
 import { renderPlain } from '../../../messages/render.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { findMeasuredMembers, type MeasuredMember } from '../../evidence/cluster/measured-members.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findMemberOnHost, findOwnLog } from '../../evidence/host/own-member.js';
 import { isHarmful, type Refusal } from '../../evidence/refusals/count.js';
 import { findLastingRefusals, hasOutage } from '../../evidence/refusals/lasting.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { buildSubject, defineRule, type Verdict } from '../rule.js';
-import { measureLoad } from '../../../etcd/metrics/load.js';
-import { findMeasuredMembers, type MeasuredMember } from '../../evidence/cluster/measured-members.js';
 
 export const refusalsRule = defineRule('refusals', 'members', ['requests-refused'], judgeRefusals, {
   all: ['blames-no-file'],
@@ -72,7 +71,7 @@ const describeCounts = ({ method, code, refused, requests, seconds }: Refusal): 
 function describeLog(evidence: ClusterEvidence, refusals: readonly Refusal[]): readonly string[] {
   const own = findMemberOnHost(evidence);
   const name = own === undefined ? '' : memberLabel(own);
-  return (findValue(findLocal(evidence)?.log)?.refusals ?? [])
+  return (findOwnLog(evidence)?.refusals ?? [])
     .filter(({ fault }) => refusals.some((each) => each.fault === fault && each.members.includes(name)))
     .map(({ reason, count }) => `${name} logged ${formatNumber(count)} × "${reason}" in a minute`);
 }
@@ -133,7 +132,7 @@ const loggedMin = 30;
  * A warning needs both signs: invalid tokens in the log, and watch requests that leave no watcher. One sign is a remark.
  */
 function judgeRefusedWatches(evidence: ClusterEvidence): readonly Verdict<'requests-refused'>[] {
-  const logged = findValue(findLocal(evidence)?.log)?.refusals?.find(
+  const logged = findOwnLog(evidence)?.refusals?.find(
     ({ fault, isRepeating, count }) => fault === 'token' && isRepeating && count >= loggedMin,
   );
   return findMeasuredMembers(evidence).flatMap((measured) => {

@@ -9,7 +9,7 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
 import { lacksInodes, usableBytes } from '../../evidence/disk/disk-space.js';
 import { formatFacts } from '../../evidence/facts.js';
-import { describeSqlSize, backlogRevisions, nameStore } from '../../evidence/sql-store/store.js';
+import { backlogRevisions, describeSqlSize, nameStore } from '../../evidence/sql-store/store.js';
 import type { Severity } from '../../result/severity.js';
 import { describeFailures } from '../cluster/silent-members.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';

@@ -20,13 +20,14 @@ import {
   type TypedCommand,
   worksOnHost,
 } from '../../../messages/typed-command.js';
-import { isDown, listAbsentPods } from '../../evidence/cluster/absent-pods.js';
+import { listAbsentPods } from '../../evidence/cluster/absent-pods.js';
 import { nameSnapshot } from '../../evidence/cluster/default-arguments.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import {
   findRespondingMembers,
   findVoters,
   hasNeverRun,
+  isDown,
   isUnpublished,
   isUnstarted,
   memberLabel,

@@ -12,7 +12,6 @@ import type { ProbeFailureReason } from '../../../host/probe-result.js';
 import type { FlippedField, FlipSide } from '../../../keyspace/history/flipped-field.js';
 import { createKeysCommand, type TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
 import {
   type BusyKey,
   findWriteCount,
@@ -21,6 +20,7 @@ import {
   notableHistoryBytes,
   type RecentWrites,
 } from '../../evidence/writes/evidence.js';
+import { measureUsedBytes } from '../../evidence/writes/lease-space.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { showLargestKeys } from '../steps/view-commands.js';
 
@@ -65,7 +65,6 @@ function judgeHotKeys(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   if (recent.whySkipped !== undefined) {
     return [{ ...reportOk('hot keys were not checked'), why: recent.whySkipped }];
   }
-  const sizes = findRespondingMembers(evidence).map(({ status }) => status.dbSizeInUse ?? status.dbSize);
   const verdicts = recent.busyKeys.flatMap((busy) => {
     const count = findWriteCount(busy);
     const stampedIdleMs = busy.stamped && Math.max(0, evidence.probedAtMs - busy.stamped.lastAtMs);
@@ -74,7 +73,7 @@ function judgeHotKeys(evidence: ClusterEvidence): readonly Verdict<Code>[] {
       recent,
       rate: count && (count.writes * secondMs) / count.ms,
       idleMs: isWrittenNow(busy) ? 0 : stampedIdleMs,
-      usedBytes: Math.max(0, ...sizes),
+      usedBytes: measureUsedBytes(evidence),
     });
   });
   return verdicts.length > 0 || recent.revisions === 0

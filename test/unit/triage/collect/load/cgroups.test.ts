@@ -11,7 +11,10 @@ import { findUnitSetting } from '../../../../../source/host/systemd/find-setting
 import { noCommandFlags } from '../../../../../source/messages/command-flags.js';
 import { formatForRoot } from '../../../../../source/messages/command-text.js';
 import { findLimitOrigin } from '../../../../../source/triage/collect/load/host-load.js';
-import { findFreeze, findFrozenService } from '../../../../../source/triage/collect/services/frozen-processes.js';
+import {
+  findFreeze,
+  findFrozenService,
+} from '../../../../../source/triage/collect/services/frozen-processes.js';
 import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
 import type { StartCause } from '../../../../../source/triage/evidence/start/cause.js';
 import { nextText } from '../../../../../source/triage/result/finding.js';
@@ -19,7 +22,12 @@ import { describeCorrection } from '../../../../../source/triage/rules/start/cor
 import { tree } from '../../../../support/hosts/searching.js';
 import { hostOf, silentMember, withMetrics } from '../../../../support/triage/cluster-evidence.js';
 import { diagnoseEvidence } from '../../../../support/triage/diagnosis.js';
-import { etcdProcess, formatStat, runtimeDropIn, unitCgroup } from '../../../../support/triage/kernel-files.js';
+import {
+  etcdProcess,
+  formatStat,
+  runtimeDropIn,
+  unitCgroup,
+} from '../../../../support/triage/kernel-files.js';
 import { withHostLoad } from '../../../../support/triage/load-evidence.js';
 import { hostIn, withLocal } from '../../../../support/triage/local.js';
 import { aloneAndDown, withStartCause } from '../../../../support/triage/start-causes.js';
