@@ -14,8 +14,9 @@ import {
   probeFirst,
   probeFurther,
 } from './collect/collect-repeatedly.js';
+import { addResults, probeEachInstallation } from './collect/host/each-installation.js';
 import { readHostLog } from './collect/host/host-checks.js';
-import { addResults, probeEachInstallation, type ReadHost } from './collect/host/host-report.js';
+import type { ReadHost } from './collect/host/host-report.js';
 import type { ObjectPorts } from './collect/kubernetes/collect.js';
 import { createLivePorts } from './collect/kubernetes/live-ports.js';
 import { observeKubernetes, observeUpgradingHost } from './collect/kubernetes/observe.js';

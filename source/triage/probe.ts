@@ -3,13 +3,8 @@
 export { compareData } from './collect/cluster/compare-data.js';
 export { MetricsReader } from './collect/cluster/metrics-reader.js';
 export { readWithQuorum } from './collect/cluster/read-status.js';
-export {
-  addHostReport,
-  addResults,
-  type ExaminedStart,
-  type ProbeFields,
-  type ReadHost,
-} from './collect/host/host-report.js';
+export { addResults, type ProbeFields } from './collect/host/each-installation.js';
+export { addHostReport, type ExaminedStart, type ReadHost } from './collect/host/host-report.js';
 export { createHostProbes, readSqlStore } from './collect/host/probes.js';
 export { LoadSampler } from './collect/load/load-sampler.js';
 export { type ObservePorts, probeCluster } from './collect/probe-cluster.js';

@@ -4,13 +4,8 @@ import { findDownMember } from '../evidence/host/down-member.js';
 import { findLocal, listLocalViews } from '../evidence/host/own-member.js';
 import { listSplitCandidates } from '../evidence/split-brain/sides.js';
 import { collectEvidence } from './cluster/read-status.js';
-import {
-  addHostReport,
-  addResults,
-  probeEachInstallation,
-  type ReadHost,
-  settleHost,
-} from './host/host-report.js';
+import { addResults, probeEachInstallation } from './host/each-installation.js';
+import { addHostReport, type ReadHost, settleHost } from './host/host-report.js';
 import type { ProbePorts } from './requests.js';
 import { addSplitEvidence } from './split-brain/add-split.js';
 import { addStartEvidence } from './start/add-start.js';

@@ -9,8 +9,8 @@ import { diskWindowMs, showsSlowness } from '../evidence/load/plan-measurement.j
 import { findPacketLoss } from '../evidence/load/read-stalls.js';
 import { readFromEachMember } from './cluster/member-reads.js';
 import type { MetricsReader } from './cluster/metrics-reader.js';
+import { type ProbeFields, probeEachInstallation } from './host/each-installation.js';
 import { checkHost, readHostLog, readHostRuns, showsTrouble } from './host/host-checks.js';
-import { type ProbeFields, probeEachInstallation } from './host/host-report.js';
 import { remeasureLoad, startLoadMeasurement } from './load/measure-load.js';
 import { hasSlowRead, measureReadSeries, sampleReads } from './load/read-series.js';
 import { addSplitEvidence } from './split-brain/add-split.js';

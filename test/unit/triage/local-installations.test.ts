@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
-import {
-  addHostReport,
-  addResults,
-  type HostReport,
-} from '../../../source/triage/collect/host/host-report.js';
+import { addResults } from '../../../source/triage/collect/host/each-installation.js';
+import { addHostReport, type HostReport } from '../../../source/triage/collect/host/host-report.js';
 import { probes } from '../../../source/triage/collect/probe-list.js';
 import { addStartEvidence } from '../../../source/triage/collect/start/add-start.js';
 import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';

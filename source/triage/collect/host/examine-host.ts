@@ -19,7 +19,8 @@ import { listUnreachedEndpoints } from '../../evidence/host/missed-listener.js';
 import { changeLocal, findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import { explainFullDisks, readDisks } from '../disk/data-disk.js';
 import { findHungDisk } from '../disk/hung-disk.js';
-import { addResults, type ExaminedHost, needsDataExamination, probeEachInstallation } from './host-report.js';
+import { addResults, probeEachInstallation } from './each-installation.js';
+import { type ExaminedHost, needsDataExamination } from './host-report.js';
 
 export interface ExaminationPorts {
   readonly environment: Readonly<Record<string, string | undefined>>;

@@ -2,14 +2,8 @@ import type { ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
 import { findHostEtcd, findLocal } from '../../evidence/host/own-member.js';
-import {
-  addResults,
-  type ExaminationTask,
-  type HostReport,
-  probeEachInstallation,
-  type ReadHost,
-  settleHost,
-} from '../host/host-report.js';
+import { addResults, probeEachInstallation } from '../host/each-installation.js';
+import { type ExaminationTask, type HostReport, type ReadHost, settleHost } from '../host/host-report.js';
 
 /**
  * Examines each installation whose member does not serve, and its paths to the peers. The result in `previous` is reused
