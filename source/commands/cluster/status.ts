@@ -2,6 +2,7 @@ import { hexId } from '../../base/text/quantities.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { isRunning } from '../../triage/evidence/cluster/responding-members.js';
+import { formatFacts } from '../../triage/evidence/facts.js';
 import { omitOtherSides } from '../../triage/evidence/split-brain/sides.js';
 import { MetricsReader, probeCluster, type ReadHost } from '../../triage/probe.js';
 import { LocalEvidence } from '../../triage/probe-backups.js';
@@ -64,7 +65,10 @@ export async function showStatus(
   const stray = (evidence.sqlStore === undefined ? [judgeSplitBrain, judgeSameCluster, judgeEndpoints] : [])
     .flatMap((judge): readonly Verdict[] => judge(omitOtherSides(evidence)))
     .filter(({ severity }) => severity !== 'ok' && severity !== 'unknown');
-  await write(io.stderr, stray.map(({ title, evidence: seen }) => `${title}: ${seen}\n`).join(''));
+  await write(
+    io.stderr,
+    stray.map(({ title, evidence: seen }) => `${title}: ${formatFacts(seen)}\n`).join(''),
+  );
   return evidence.members.every(isRunning) && stray.length === 0 ? 0 : 1;
 }
 

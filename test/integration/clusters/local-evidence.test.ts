@@ -55,6 +55,7 @@ test("kops' story: the control files are gone, and etcd starts empty", async (t)
 
   const first = await runCommandWith(env, statusCommand, etcd);
   assert.deepEqual([first.code, /was re-initialized/u.test(first.stderr)], [1, true]);
+  assert.match(first.stderr, /; now cluster [\da-f]+ at revision 1$/mu);
   const found = await triage();
   assert.equal(found.code, 2);
   assert.equal(
