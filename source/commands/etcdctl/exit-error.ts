@@ -29,3 +29,4 @@ export class ExitError extends ExpectedError {
 
 export const badArguments = (message: string): ExitError => new ExitError(exitCodes.badArguments, message);
 export const badFeature = (message: string): ExitError => new ExitError(exitCodes.badFeature, message);
+export const generalError = (message: string): ExitError => new ExitError(exitCodes.error, message);

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { Writable } from 'node:stream';
 import type { CommandIo } from '../shared/command.js';
 import { writeWithoutWaiting } from '../shared/output/write.js';
-import { ExitError, exitCodes } from './exit-error.js';
+import { ExitError, exitCodes, generalError } from './exit-error.js';
 import { writeText } from './printers/output.js';
 
 /** Far above etcd's limit for a request, which is 1.5 MiB by default. */
@@ -76,7 +76,7 @@ export async function askPassword(prompt: string, io: CommandIo): Promise<string
     writeWithoutWaiting(io.stdout, prompt.replace(/\p{C}/gu, '?'));
     return await answer;
   } catch {
-    throw new ExitError(exitCodes.error, 'no password was given, so nothing was sent');
+    throw generalError('no password was given, so nothing was sent');
   } finally {
     reader.close();
     writeWithoutWaiting(io.stdout, '\n');

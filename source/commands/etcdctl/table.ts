@@ -2,22 +2,9 @@
 
 import { etcdutlTable } from '../etcdutl/table.js';
 import type { CommandTable } from './command-line/command-table.js';
-import type { Flag } from './command-line/flags.js';
+import { bool, duration, type Flag, int, list, string, uint } from './command-line/flags.js';
 import { type Handler, runHandler } from './context.js';
 import { writeText } from './printers/output.js';
-
-const flagOf =
-  (type: Flag['type']) =>
-  (name: string, description: string, more: Pick<Flag, 'short' | 'default'> = {}): Flag => ({
-    name,
-    type,
-    description,
-    ...more,
-  });
-const bool = flagOf('bool');
-const string = flagOf('string');
-const int = flagOf('int');
-const duration = flagOf('duration');
 
 /** Creates the entries of commands whose handlers are in one module. A run loads only the module that it needs. */
 const commandsOf =
@@ -48,11 +35,7 @@ const mirror = commandsOf(() => import('./commands/make-mirror.js'));
 const check = commandsOf(() => import('./commands/check.js'));
 
 const globalFlags: readonly Flag[] = [
-  {
-    name: 'endpoints',
-    type: 'list',
-    description: "members to connect to (default this host's etcd, else 127.0.0.1:2379)",
-  },
+  list('endpoints', "members to connect to (default this host's etcd, else 127.0.0.1:2379)"),
   string('write-out', 'format: simple, json, table, fields or protobuf', { short: 'w', default: 'simple' }),
   bool('hex', 'print keys, values and ids in hexadecimal'),
   string('cacert', "CA file that verifies the server's certificate"),
@@ -151,7 +134,7 @@ const keyCommands: readonly CommandTable[] = [
   mirror('makeMirror', 'make-mirror DESTINATION', 'copy keys to another cluster, and follow their changes', [
     string('prefix', 'only keys that begin with this'),
     int('rev', 'copy only the changes from this revision on'),
-    { name: 'max-txn-ops', type: 'uint', default: '128', description: 'most changes in one transaction' },
+    uint('max-txn-ops', 'most changes in one transaction', { default: '128' }),
     string('dest-prefix', 'replaces --prefix at the destination'),
     bool('no-dest-prefix', 'remove --prefix at the destination'),
     ...globalFlags

@@ -3,6 +3,8 @@ import { explainError } from '../../base/errors/explain-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { recordChange } from '../etcdctl/cluster/audit.js';
 import type { Call } from '../etcdctl/command-line/command-table.js';
+import { writeText } from '../etcdctl/printers/output.js';
+import type { CommandIo } from '../shared/command.js';
 
 /** Changes a data directory, and records the outcome if the audit log can be written. */
 export async function changeDirectory<T>(
@@ -28,4 +30,15 @@ export async function changeDirectory<T>(
     );
     throw error;
   }
+}
+
+/** Writes a line of etcdutl's log to stderr. Scripts wait for messages such as `restored snapshot`. */
+export function writeLogLine(
+  io: CommandIo,
+  message: string,
+  fields: Readonly<Record<string, unknown>>,
+): Promise<void> {
+  const time = new Date(io.now()).toISOString().replace(/\.\d+/u, '');
+  const pairs = Object.entries(fields).map(([name, value]) => `"${name}": ${JSON.stringify(value)}`);
+  return writeText(io.stderr, `${time}\tinfo\tetcdscope\t${message}\t{${pairs.join(', ')}}\n`);
 }

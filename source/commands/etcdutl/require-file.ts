@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { isS3Url } from '../../etcd/s3/location.js';
-import { ExitError, exitCodes } from '../etcdctl/exit-error.js';
+import { generalError } from '../etcdctl/exit-error.js';
 
 const reasons: Readonly<Record<string, string>> = {
   ENOENT: 'no such file or directory',
@@ -16,6 +16,6 @@ export async function requireFile(path: string, call: 'stat' | 'open' = 'stat'):
   }
   await stat(path).catch((error: unknown) => {
     const reason = reasons[errorCode(error) ?? ''];
-    throw reason === undefined ? error : new ExitError(exitCodes.error, `${call} ${path}: ${reason}`);
+    throw reason === undefined ? error : generalError(`${call} ${path}: ${reason}`);
   });
 }

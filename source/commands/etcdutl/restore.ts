@@ -11,16 +11,13 @@ import {
 import { type SnapshotFile, sha256 } from '../../etcd/snapshots/snapshot-file.js';
 import type { Call } from '../etcdctl/command-line/command-table.js';
 import type { Flags } from '../etcdctl/command-line/flags.js';
-import { badArguments, ExitError, exitCodes } from '../etcdctl/exit-error.js';
+import { badArguments, type ExitError, generalError } from '../etcdctl/exit-error.js';
 import { quote } from '../etcdctl/go/format.js';
 import { withProgress } from '../shared/progress.js';
 import { parseRestoredMember } from '../snapshot/initial-cluster.js';
 import { withSnapshot } from '../snapshot/open-snapshot.js';
-import { changeDirectory } from './audit.js';
-import { writeLogLine } from './log-line.js';
+import { changeDirectory, writeLogLine } from './audit.js';
 import { requireFile } from './require-file.js';
-
-const fail = (message: string): ExitError => new ExitError(exitCodes.error, message);
 
 /** Takes nothing from this host's etcd, unlike `etcdscope snapshot restore`. */
 export async function runRestore(call: Call): Promise<void> {
@@ -33,10 +30,10 @@ export async function runRestore(call: Call): Promise<void> {
   const { dataDirectory, walDirectory } = target;
   const isRerun = await removeKilledRestore(target);
   if ((await readdir(dataDirectory).catch(() => [])).some((name) => name !== 'lost+found')) {
-    throw fail(`data-dir ${quote(dataDirectory)} not empty or could not be read`);
+    throw generalError(`data-dir ${quote(dataDirectory)} not empty or could not be read`);
   }
   if (walDirectory !== undefined && existsSync(walDirectory) && !isRerun) {
-    throw fail(`wal-dir ${quote(walDirectory)} exists`);
+    throw generalError(`wal-dir ${quote(walDirectory)} exists`);
   }
   const places = {
     path,
@@ -74,7 +71,7 @@ function parseTarget(flags: Flags): RestoreTarget {
   }
   const name = flags.string('name');
   if (!flags.list('initial-cluster').some((each) => each.trim().startsWith(`${name}=`))) {
-    throw fail(`couldn't find local name ${quote(name)} in the initial cluster configuration`);
+    throw generalError(`couldn't find local name ${quote(name)} in the initial cluster configuration`);
   }
   const dataDirectory = flags.string('data-dir') || `${name}.etcd`;
   const wal = flags.string('wal-dir');
@@ -90,10 +87,10 @@ function parseTarget(flags: Flags): RestoreTarget {
 /** etcdutl checks the hash first, so it reports any damage as a wrong hash. */
 async function findHashFault(file: SnapshotFile, signal: AbortSignal): Promise<ExitError | undefined> {
   if (!file.hasHash) {
-    return fail('snapshot missing hash but --skip-hash-check=false');
+    return generalError('snapshot missing hash but --skip-hash-check=false');
   }
   const [expected, actual] = [await file.readHash(), await sha256(file.database, signal)];
   return actual.equals(expected)
     ? undefined
-    : fail(`expected sha256 [${expected.join(' ')}], got [${actual.join(' ')}]`);
+    : generalError(`expected sha256 [${expected.join(' ')}], got [${actual.join(' ')}]`);
 }

@@ -1,56 +1,21 @@
 /** The commands and flags of etcdutl 3.6. Each command is loaded when it runs. */
 
 import type { CommandTable } from '../etcdctl/command-line/command-table.js';
-import type { Flag } from '../etcdctl/command-line/flags.js';
-import { ExitError, exitCodes } from '../etcdctl/exit-error.js';
+import { bool, type Flag, int, string, uint } from '../etcdctl/command-line/flags.js';
+import { generalError } from '../etcdctl/exit-error.js';
 import { writeText } from '../etcdctl/printers/output.js';
 
 const restoreFlags: readonly Flag[] = [
-  { name: 'data-dir', type: 'string', description: 'directory to create (default NAME.etcd)' },
-  {
-    name: 'wal-dir',
-    type: 'string',
-    description: 'directory for the WAL (default: inside the data directory)',
-  },
-  { name: 'name', type: 'string', default: 'default', description: 'name of the member' },
-  {
-    name: 'initial-advertise-peer-urls',
-    type: 'string',
-    default: 'http://localhost:2380',
-    description: 'peer URLs of the member',
-  },
-  {
-    name: 'initial-cluster',
-    type: 'string',
-    default: 'default=http://localhost:2380',
-    description: 'all members of the new cluster',
-  },
-  {
-    name: 'initial-cluster-token',
-    type: 'string',
-    default: 'etcd-cluster',
-    description: 'token from which the ids are derived',
-  },
-  {
-    name: 'skip-hash-check',
-    type: 'bool',
-    description: 'accept a database from a data directory, which has no SHA-256',
-  },
-  {
-    name: 'bump-revision',
-    type: 'uint',
-    description: 'raise the revision by this number; needs --mark-compacted',
-  },
-  {
-    name: 'mark-compacted',
-    type: 'bool',
-    description: 'mark the history before the raised revision as compacted',
-  },
-  {
-    name: 'initial-memory-map-size',
-    type: 'uint',
-    description: 'has no effect: this restore maps no memory',
-  },
+  string('data-dir', 'directory to create (default NAME.etcd)'),
+  string('wal-dir', 'directory for the WAL (default: inside the data directory)'),
+  string('name', 'name of the member', { default: 'default' }),
+  string('initial-advertise-peer-urls', 'peer URLs of the member', { default: 'http://localhost:2380' }),
+  string('initial-cluster', 'all members of the new cluster', { default: 'default=http://localhost:2380' }),
+  string('initial-cluster-token', 'token from which the ids are derived', { default: 'etcd-cluster' }),
+  bool('skip-hash-check', 'accept a database from a data directory, which has no SHA-256'),
+  uint('bump-revision', 'raise the revision by this number; needs --mark-compacted'),
+  bool('mark-compacted', 'mark the history before the raised revision as compacted'),
+  uint('initial-memory-map-size', 'has no effect: this restore maps no memory'),
 ];
 
 export const migrateRefusal =
@@ -60,37 +25,34 @@ export const etcdutlTable: CommandTable = {
   name: 'etcdutl',
   summary: "etcdscope's drop-in for etcdutl 3.6, which works on etcd's files",
   flags: [
-    {
-      name: 'write-out',
+    string('write-out', 'output format: fields, json, protobuf, simple or table', {
       short: 'w',
-      type: 'string',
       default: 'simple',
-      description: 'output format: fields, json, protobuf, simple or table',
-    },
+    }),
   ],
   commands: [
     {
       name: 'defrag',
       summary: "shrink the database in a stopped member's data directory",
-      flags: [{ name: 'data-dir', type: 'string', description: 'the data directory; required' }],
+      flags: [string('data-dir', 'the data directory; required')],
       run: async (call) => (await import('./defrag.js')).runDefrag(call),
     },
     {
       name: 'hashkv',
       operands: 'FILE',
       summary: 'print the hash of the key history in a snapshot or database',
-      flags: [{ name: 'rev', type: 'int', description: 'hash up to this revision (default: the newest)' }],
+      flags: [int('rev', 'hash up to this revision (default: the newest)')],
       run: async (call) => (await import('./hashkv.js')).runHashKv(call),
     },
     {
       name: 'migrate',
       summary: 'not supported',
       flags: [
-        { name: 'data-dir', type: 'string', description: 'the data directory' },
-        { name: 'target-version', type: 'string', description: 'the version of etcd' },
-        { name: 'force', type: 'bool', description: 'ignore failures' },
+        string('data-dir', 'the data directory'),
+        string('target-version', 'the version of etcd'),
+        bool('force', 'ignore failures'),
       ],
-      run: () => Promise.reject<undefined>(new ExitError(exitCodes.error, migrateRefusal)),
+      run: () => Promise.reject<undefined>(generalError(migrateRefusal)),
     },
     {
       name: 'snapshot',

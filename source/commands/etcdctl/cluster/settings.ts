@@ -7,7 +7,7 @@ import { setResolvedFlags } from '../../../messages/caller.js';
 import { fullCommandFlags } from '../../shared/command-flags.js';
 import type { FlagName } from '../../shared/flag-name.js';
 import type { Call } from '../command-line/command-table.js';
-import { badArguments, ExitError, exitCodes } from '../exit-error.js';
+import { badArguments, generalError } from '../exit-error.js';
 import { quote } from '../go/format.js';
 import { writeText } from '../printers/output.js';
 
@@ -57,7 +57,7 @@ export async function readSettings(call: Call): Promise<Settings> {
       ignored.map((url) => `ignoring discovered insecure endpoint ${quote(url)}\n`).join(''),
     );
     if (endpoints.length === 0) {
-      throw new ExitError(exitCodes.error, `${quote(domain)} has no SRV record with TLS`);
+      throw generalError(`${quote(domain)} has no SRV record with TLS`);
     }
     if (serverName !== undefined) {
       given.set('tls-server-name', serverName);

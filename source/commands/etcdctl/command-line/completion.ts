@@ -1,6 +1,6 @@
+import { generalError } from '../exit-error.js';
 import { writeText } from '../printers/output.js';
 import type { CommandTable } from './command-table.js';
-import { flagError } from './flags.js';
 import { findCommand, listFlags } from './parse.js';
 
 /** The hidden command that the shell runs, with the arguments before the cursor. */
@@ -40,7 +40,7 @@ export function addCompletion(program: CommandTable): CommandTable {
     run: async ({ operands: [shell = '', extra], io }) => {
       const script = shells.includes(shell) && extra === undefined ? scripts[shell] : undefined;
       if (script === undefined) {
-        throw flagError(`completion takes one argument: ${shells.join(', ')}`);
+        throw generalError(`completion takes one argument: ${shells.join(', ')}`);
       }
       await writeText(io.stdout, script(program.name));
     },

@@ -1,7 +1,7 @@
 import { parseGoDuration } from '../../../../node-core/shared/duration.js';
 import { parseGoBoolean } from '../../../../node-core/shared/go-boolean.js';
 import { InvariantError } from '../../../base/errors/invariant-error.js';
-import { ExitError, exitCodes } from '../exit-error.js';
+import { generalError } from '../exit-error.js';
 import { quote } from '../go/format.js';
 import { parseInteger } from '../go/parse-integer.js';
 
@@ -15,7 +15,20 @@ export interface Flag {
   readonly description: string;
 }
 
-export const flagError = (message: string): ExitError => new ExitError(exitCodes.error, message);
+const flagOf =
+  (type: Flag['type']) =>
+  (name: string, description: string, more: Pick<Flag, 'short' | 'default'> = {}): Flag => ({
+    name,
+    type,
+    description,
+    ...more,
+  });
+export const bool = flagOf('bool');
+export const string = flagOf('string');
+export const list = flagOf('list');
+export const int = flagOf('int');
+export const uint = flagOf('uint');
+export const duration = flagOf('duration');
 
 /** The values of a command's flags. A flag that was not given has its default. */
 export class Flags {
@@ -30,7 +43,7 @@ export class Flags {
   set(flag: Flag, value: string): void {
     const names = `${flag.short === undefined ? '' : `-${flag.short}, `}--${flag.name}`;
     checkValue(flag, value, (reason) =>
-      flagError(
+      generalError(
         flag.name === 'no-password'
           ? `${names} takes no password`
           : `invalid argument ${quote(value)} for "${names}" flag: ${reason}`,
@@ -59,7 +72,7 @@ export class Flags {
   int(name: string): number {
     const text = this.string(name) || '0';
     const value = Number(
-      parseInteger(text, text.startsWith('-') || text.startsWith('+') ? 'Int' : 'Uint', 0, flagError),
+      parseInteger(text, text.startsWith('-') || text.startsWith('+') ? 'Int' : 'Uint', 0, generalError),
     );
     return Math.max(Number.MIN_SAFE_INTEGER, Math.min(value, Number.MAX_SAFE_INTEGER));
   }

@@ -1,9 +1,9 @@
 /** Reads a command line by the rules of Go's cobra and pflag. */
 
 import { type FlagToken, tokenize } from '../../shared/tokenize.js';
+import { generalError } from '../exit-error.js';
 import type { Call, CommandTable } from './command-table.js';
-import type { Flag } from './flags.js';
-import { Flags, flagError } from './flags.js';
+import { type Flag, Flags } from './flags.js';
 
 export const helpFlag: Flag = { name: 'help', short: 'h', type: 'bool', description: 'show this help' };
 
@@ -71,7 +71,7 @@ export function parseArguments(argv: readonly string[], specs: readonly Flag[]):
     } else if (token.flag !== undefined && (token.value !== undefined || token.flag.type === 'bool')) {
       flags.set(token.flag, token.value ?? 'true');
     } else {
-      throw flagError(describeBadFlag(token));
+      throw generalError(describeBadFlag(token));
     }
   }
   return { operands, dashAt, flags };

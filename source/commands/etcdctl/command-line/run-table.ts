@@ -5,13 +5,12 @@ import { restoreBytes } from '../../shared/argument-bytes.js';
 import type { CommandIo } from '../../shared/command.js';
 import { linesText } from '../../shared/output/write.js';
 import { findLostOutput, Stopped } from '../../shared/process-io.js';
-import { ExitError, exitCodes } from '../exit-error.js';
+import { ExitError, exitCodes, generalError } from '../exit-error.js';
 import { quote } from '../go/format.js';
 import { writeText } from '../printers/output.js';
 import type { CommandTable } from './command-table.js';
 import { addCompletion, completeCommand, listCompletions } from './completion.js';
-import type { Flag } from './flags.js';
-import { type Flags, flagError } from './flags.js';
+import type { Flag, Flags } from './flags.js';
 import { formatHelp } from './help.js';
 import { findCommand, helpFlag, listFlags, parseArguments } from './parse.js';
 
@@ -59,7 +58,7 @@ async function runCommand(
       ? undefined
       : describeUnknown(maskArgument(unknown, argv), command, names.join(' '));
   if (refusal !== undefined && command === program) {
-    throw flagError(refusal);
+    throw generalError(refusal);
   }
   const parsed = parseArguments(rest, [...listFlags([command, ...parents]), helpFlag]);
   if (parsed.flags.bool('help') || command.run === undefined) {
@@ -88,7 +87,7 @@ function readVariables(flags: Flags, specs: readonly Flag[], prefix: string, { e
     const variable = `${prefix}_${flag.name.toUpperCase().replaceAll('-', '_')}`;
     const value = env[variable];
     if (value !== undefined && flags.isGiven(flag.name)) {
-      throw flagError(
+      throw generalError(
         `conflicting environment variable is shadowed by corresponding command-line flag: unset ${variable}, or leave out --${flag.name}`,
       );
     }

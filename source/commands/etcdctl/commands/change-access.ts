@@ -25,3 +25,7 @@ export async function changeAccess(
   );
   await context.print(context.printer.acknowledge(response, [sentence]));
 }
+
+/** Reads users or roles. */
+export const readAccess = async <Response>(context: Context, send: Send<Response>): Promise<Response> =>
+  (await context.connect()).request(send, 'half-minute');

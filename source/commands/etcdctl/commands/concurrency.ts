@@ -5,7 +5,7 @@ import { campaign, type Holding, observe } from '../../../etcd/concurrency/queue
 import { openSession, SessionExpiredError } from '../../../etcd/concurrency/session.js';
 import { argumentBytes } from '../../shared/argument-bytes.js';
 import type { Context } from '../context.js';
-import { badArguments, ExitError, exitCodes } from '../exit-error.js';
+import { badArguments, ExitError, exitCodes, generalError } from '../exit-error.js';
 import { runChild } from '../run-child.js';
 
 export async function lock(context: Context): Promise<void> {
@@ -111,7 +111,7 @@ async function holdFirstPlace(
     session.expired.throwIfAborted();
     await holding.release();
   } catch (error) {
-    throw error instanceof SessionExpiredError ? new ExitError(exitCodes.error, place.expiry) : error;
+    throw error instanceof SessionExpiredError ? generalError(place.expiry) : error;
   } finally {
     await session.close();
   }

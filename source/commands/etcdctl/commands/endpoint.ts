@@ -5,9 +5,8 @@ import { EtcdError } from '../../../etcd/client/errors.js';
 import type { Cluster, Send } from '../cluster/cluster.js';
 import { describeError, failWith, isLoginFailure } from '../cluster/describe-error.js';
 import type { Context } from '../context.js';
-import { ExitError, exitCodes } from '../exit-error.js';
-import { formatDuration } from '../go/format.js';
-import { enumName } from '../printers/enum-name.js';
+import { exitCodes, generalError } from '../exit-error.js';
+import { enumName, formatDuration } from '../go/format.js';
 import type { EndpointHealth, EndpointResponse } from '../printers/printer.js';
 
 interface Target {
@@ -51,7 +50,7 @@ export async function health(context: Context): Promise<void> {
     await context.warn(`${endpoint} is unhealthy: failed to commit proposal: ${error}`);
   }
   if (unhealthy.length > 0) {
-    throw new ExitError(exitCodes.error, 'unhealthy cluster');
+    throw generalError('unhealthy cluster');
   }
 }
 
@@ -115,7 +114,7 @@ export async function hashKv(context: Context): Promise<void> {
   );
   await context.print(context.printer.endpointHashKv(responses));
   if (failure !== undefined) {
-    throw new ExitError(exitCodes.error, failure);
+    throw generalError(failure);
   }
 }
 

@@ -7,13 +7,13 @@ import {
 } from '../../../../proto/generated/etcdserverpb.js';
 import type { Send } from '../cluster/cluster.js';
 import { type Context, requireOperands } from '../context.js';
-import { badArguments, ExitError, exitCodes } from '../exit-error.js';
+import { badArguments, generalError } from '../exit-error.js';
+import { enumName } from '../go/format.js';
 import { parseInteger } from '../go/parse-integer.js';
-import { enumName } from '../printers/enum-name.js';
 
 export async function compact(context: Context): Promise<void> {
   const [text] = requireOperands(context, 1, 'compaction command needs 1 argument');
-  const revision = parseInteger(text, 'Int', 10, (reason) => new ExitError(exitCodes.error, reason));
+  const revision = parseInteger(text, 'Int', 10, generalError);
   const request = {
     revision: Math.min(Number(revision), Number.MAX_SAFE_INTEGER),
     physical: context.flags.bool('physical'),

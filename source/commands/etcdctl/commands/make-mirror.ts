@@ -8,7 +8,7 @@ import { Cluster } from '../cluster/cluster.js';
 import { confirmWrites } from '../cluster/confirm-writes.js';
 import { readDestination } from '../cluster/settings.js';
 import { type Context, requireOperands } from '../context.js';
-import { badArguments, ExitError, exitCodes } from '../exit-error.js';
+import { badArguments, generalError } from '../exit-error.js';
 
 const pageKeys = 1_000;
 const reportEveryMs = 30_000;
@@ -108,6 +108,6 @@ class Mirror {
       signal,
     );
     signal.throwIfAborted();
-    throw new ExitError(exitCodes.error, 'etcdserver: mvcc: required revision has been compacted');
+    throw generalError('etcdserver: mvcc: required revision has been compacted');
   }
 }

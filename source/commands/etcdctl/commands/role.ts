@@ -6,7 +6,7 @@ import { fromKeyRange, type KeyRange, prefixRange } from '../../shared/key-range
 import { type Context, requireOperands } from '../context.js';
 import { badArguments } from '../exit-error.js';
 import { line } from '../printers/output.js';
-import { changeAccess } from './change-access.js';
+import { changeAccess, readAccess } from './change-access.js';
 
 const parseRole = (context: Context): string =>
   requireOperands(context, 1, `${context.path.join(' ')} command requires role name as its argument`)[0];
@@ -27,19 +27,13 @@ export async function remove(context: Context): Promise<void> {
 
 export async function get(context: Context): Promise<void> {
   const role = parseRole(context);
-  const response = await (await context.connect()).request(
-    (client, options) => client.auth.roleGet(role, options),
-    'half-minute',
-  );
+  const response = await readAccess(context, (client, options) => client.auth.roleGet(role, options));
   await context.print(context.printer.roleGet(response, role));
 }
 
 export async function list(context: Context): Promise<void> {
   requireOperands(context, 0, 'role list command requires no arguments');
-  const response = await (await context.connect()).request(
-    (client, options) => client.auth.roleList(options),
-    'half-minute',
-  );
+  const response = await readAccess(context, (client, options) => client.auth.roleList(options));
   await context.print(context.printer.roleList(response));
 }
 

@@ -3,7 +3,7 @@ import { type Context, requireOperands } from '../context.js';
 import { badArguments } from '../exit-error.js';
 import { askPassword, readInput } from '../input.js';
 import { line } from '../printers/output.js';
-import { changeAccess } from './change-access.js';
+import { changeAccess, readAccess } from './change-access.js';
 
 const parseName = (context: Context): string =>
   requireOperands(context, 1, `${context.path.join(' ')} command requires user name as its argument`)[0];
@@ -95,30 +95,20 @@ export async function revokeRole(context: Context): Promise<void> {
 
 export async function get(context: Context): Promise<void> {
   const name = parseName(context);
-  const cluster = await context.connect();
-  const response = await cluster.request(
-    (client, options) => client.auth.userGet(name, options),
-    'half-minute',
-  );
+  const response = await readAccess(context, (client, options) => client.auth.userGet(name, options));
   if (!context.flags.bool('detail')) {
     return context.print(context.printer.userGet(response, name));
   }
   await context.say(`User: ${name}`);
   for (const role of response.roles) {
     await context.say('');
-    const permissions = await cluster.request(
-      (client, options) => client.auth.roleGet(role, options),
-      'half-minute',
-    );
+    const permissions = await readAccess(context, (client, options) => client.auth.roleGet(role, options));
     await context.print(context.printer.roleGet(permissions, role));
   }
 }
 
 export async function list(context: Context): Promise<void> {
   requireOperands(context, 0, 'user list command requires no arguments');
-  const response = await (await context.connect()).request(
-    (client, options) => client.auth.userList(options),
-    'half-minute',
-  );
+  const response = await readAccess(context, (client, options) => client.auth.userList(options));
   await context.print(context.printer.userList(response));
 }

@@ -10,10 +10,9 @@ import { prefixRange } from '../../shared/key-range.js';
 import { describeError, isLoginFailure } from '../cluster/describe-error.js';
 import { type ParsedArguments, parseArguments } from '../command-line/parse.js';
 import type { Context } from '../context.js';
-import { badArguments, ExitError, exitCodes } from '../exit-error.js';
-import { quote } from '../go/format.js';
+import { badArguments, ExitError, exitCodes, generalError } from '../exit-error.js';
+import { enumName, quote } from '../go/format.js';
 import { readLines } from '../input.js';
-import { enumName } from '../printers/enum-name.js';
 import { runChild } from '../run-child.js';
 
 interface WatchRequest {
@@ -176,10 +175,7 @@ async function printResponse(
       ETCD_WATCH_VALUE: quote(kv?.value ?? ''),
     };
     await runChild(command, variables, context.io).catch((error: unknown) => {
-      throw new ExitError(
-        exitCodes.error,
-        `command [${command.map(quote).join(' ')}] error (${describeError(error)})`,
-      );
+      throw generalError(`command [${command.map(quote).join(' ')}] error (${describeError(error)})`);
     });
   }
 }

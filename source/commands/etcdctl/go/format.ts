@@ -36,3 +36,7 @@ export function formatBytes(bytes: number): string {
   const whole = tenths % 20 === 5 ? Math.floor(tenths / 10) : Math.round(tenths / 10);
   return `${tenths < 100 ? (tenths / 10).toFixed(1) : whole} ${['B', 'kB', 'MB', 'GB', 'TB', 'PB', 'EB'][power]}`;
 }
+
+/** Returns the name of a protobuf enum's value, or the number if it has none. */
+export const enumName = (names: Readonly<Record<string, number>>, value: number): string =>
+  Object.keys(names).find((name) => names[name] === value) ?? String(value);

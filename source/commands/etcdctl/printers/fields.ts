@@ -1,8 +1,7 @@
 import { Permission_Type } from '../../../../proto/generated/authpb.js';
 import { AlarmType, type StatusResponse } from '../../../../proto/generated/etcdserverpb.js';
 import { Event_EventType, type KeyValue } from '../../../../proto/generated/mvccpb.js';
-import { formatLeaseId, quote } from '../go/format.js';
-import { enumName } from './enum-name.js';
+import { enumName, formatLeaseId, quote } from '../go/format.js';
 import { line, type Output } from './output.js';
 import { type Acknowledgement, type Printer, type PrinterOptions, refuseOthers } from './printer.js';
 

@@ -24,12 +24,6 @@ export interface SnapshotStatus {
   readonly version: string;
 }
 
-export interface FileHashKv {
-  readonly hash: number;
-  readonly hashRevision: number;
-  readonly compactRevision: number;
-}
-
 /** A response that has only a header. */
 export interface Acknowledgement {
   readonly header: etcd.ResponseHeader | undefined;
@@ -67,7 +61,7 @@ export interface Printer {
   /** A change of a user or role, or a revoked lease. `sentence` is the line of the simple format. */
   acknowledge(response: Acknowledgement, sentence: Output): Output;
   snapshotStatus(status: SnapshotStatus): Output;
-  fileHashKv(hash: FileHashKv): Output;
+  fileHashKv(hash: Pick<etcd.HashKVResponse, 'hash' | 'hashRevision' | 'compactRevision'>): Output;
 }
 
 export interface PrinterOptions {

@@ -9,8 +9,7 @@ import { Event_EventType, type KeyValue } from '../../../../proto/generated/mvcc
 import { bufferOf } from '../../../base/bytes/buffer-of.js';
 import { fromBytes } from '../../../base/bytes/byte-string.js';
 import { prefixRange } from '../../shared/key-range.js';
-import { formatLeaseId } from '../go/format.js';
-import { enumName } from './enum-name.js';
+import { enumName, formatLeaseId } from '../go/format.js';
 import { createGridMethods } from './grids.js';
 import { line, type Output } from './output.js';
 import type { Acknowledgement, Printer, PrinterOptions } from './printer.js';
