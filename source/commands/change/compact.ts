@@ -1,10 +1,8 @@
 import { type CompactTarget, parseCompactTarget } from '../../actions/plans/compact-target.js';
 import { prepareCompact } from '../../actions/prepare/prepare-plan.js';
-import type { EtcdClient } from '../../etcd/client/api.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
-import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { createPlanningPorts, parseKeepFlag } from './planning.js';
-import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
+import { gateFlags, planAndRun } from './run-maintenance.js';
 
 export const compactCommand: Command = {
   name: 'compact',
@@ -35,24 +33,11 @@ export const compactCommand: Command = {
   },
   run: (invocation) => {
     const target = parseTarget(invocation);
-    return withClient(invocation, (client, cluster) => compactCluster(client, cluster, target, invocation));
+    return planAndRun(invocation, (client, cluster) =>
+      prepareCompact(createPlanningPorts(client, cluster, invocation.io), target, cluster.contextName),
+    );
   },
 };
-
-async function compactCluster(
-  client: EtcdClient,
-  cluster: ConnectionTarget,
-  target: CompactTarget,
-  invocation: Invocation,
-): Promise<number> {
-  const ports = createPlanningPorts(client, cluster, invocation.io);
-  return confirmAndRunPlan(
-    client,
-    await prepareCompact(ports, target, cluster.contextName),
-    cluster,
-    invocation,
-  );
-}
 
 function parseTarget({ operands, flags }: Invocation): CompactTarget {
   const [operand] = operands;

@@ -17,7 +17,7 @@ import { type ConnectionFlagName, connectionFlags } from '../../etcd/connect/fla
 import { createPacedReads } from '../../keyspace/paced-reads.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { setCallerFlags } from '../../messages/caller.js';
-import { type Command, type FlagSpec, type Invocation, UsageError } from '../shared/command.js';
+import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { explainWrongPath } from '../shared/no-keys.js';
@@ -35,43 +35,16 @@ const different = 1;
 /** As in `check`, a failure has its own exit code, so that a script does not mistake it for a difference. */
 const couldNotCopy = 3;
 
-/** The target's connection flags. `of` names the ordinary connection flag that each corresponds to. */
-const targetFlags: readonly (FlagSpec & { readonly of: ConnectionFlagName })[] = [
-  {
-    name: 'to-cacert',
-    of: 'cacert',
-    type: 'string',
-    placeholder: 'FILE',
-    description: 'CA file of the target',
-  },
-  {
-    name: 'to-cert',
-    of: 'cert',
-    type: 'string',
-    placeholder: 'FILE',
-    description: 'client certificate for the target; needs --to-key',
-  },
-  {
-    name: 'to-key',
-    of: 'key',
-    type: 'string',
-    placeholder: 'FILE',
-    description: 'private key of --to-cert',
-  },
-  {
-    name: 'to-user',
-    of: 'user',
-    type: 'string',
-    placeholder: 'NAME',
-    description: 'log in to the target as this user; prompts for the password',
-  },
-  {
-    name: 'to-password-file',
-    of: 'password-file',
-    type: 'string',
-    placeholder: 'FILE',
-    description: 'file whose first line is the password of --to-user',
-  },
+/** Creates the target's form of the connection flag `of`. */
+const createTargetFlag = (of: ConnectionFlagName, placeholder: string, description: string) =>
+  ({ name: `to-${of}`, of, type: 'string', placeholder, description }) as const;
+
+const targetFlags = [
+  createTargetFlag('cacert', 'FILE', 'CA file of the target'),
+  createTargetFlag('cert', 'FILE', 'client certificate for the target; needs --to-key'),
+  createTargetFlag('key', 'FILE', 'private key of --to-cert'),
+  createTargetFlag('user', 'NAME', 'log in to the target as this user; prompts for the password'),
+  createTargetFlag('password-file', 'FILE', 'file whose first line is the password of --to-user'),
 ];
 
 export const copyCommand: Command = {

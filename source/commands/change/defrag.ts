@@ -2,10 +2,10 @@ import { planDefragment } from '../../actions/plans/defragment-plan.js';
 import { collectHostEvidence } from '../../actions/prepare/prepare-plan.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
-import { type ConnectionTarget, withClient } from '../shared/connection.js';
+import type { ConnectionTarget } from '../shared/connection.js';
 import { parseTextFlag } from '../shared/text-flag.js';
 import { findMember } from './find-member.js';
-import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
+import { gateFlags, planAndRun } from './run-maintenance.js';
 
 export const defragCommand: Command = {
   name: 'defrag',
@@ -39,17 +39,12 @@ export const defragCommand: Command = {
       throw new UsageError('use only one of MEMBER, --cluster and --data-dir');
     }
     return directory === undefined
-      ? withClient(invocation, (client, target) => defragMembers(client, target, invocation))
+      ? planAndRun(invocation, (client, target) => planMembers(client, target, invocation))
       : (await import('./defrag-file.js')).defragFile(directory, invocation);
   },
 };
 
-async function defragMembers(
-  client: EtcdClient,
-  target: ConnectionTarget,
-  invocation: Invocation,
-): Promise<number> {
-  const { operands, io } = invocation;
+async function planMembers(client: EtcdClient, target: ConnectionTarget, { operands, io }: Invocation) {
   const [limits, evidence] = await Promise.all([
     client.auth.limits(),
     collectHostEvidence({ client, nowMs: io.now, signal: io.signal, readHost: target.readHost }),
@@ -58,11 +53,5 @@ async function defragMembers(
     operands.length === 0
       ? 'all'
       : new Set(operands.flatMap((argument) => findMember(evidence, argument).id ?? []));
-  const { contextName } = target;
-  return confirmAndRunPlan(
-    client,
-    planDefragment({ evidence, contextName, limits }, members),
-    target,
-    invocation,
-  );
+  return planDefragment({ evidence, contextName: target.contextName, limits }, members);
 }

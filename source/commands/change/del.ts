@@ -14,13 +14,12 @@ import { renderForCaller } from '../../messages/caller.js';
 import { onExamined } from '../../messages/typed-command.js';
 import { askLine } from '../shared/ask-line.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
-import { withClient } from '../shared/connection.js';
 import { parseKeyOperand, parseKeyRange } from '../shared/key-range.js';
 import { explainWrongPath } from '../shared/no-keys.js';
 import { parseTextFlag } from '../shared/text-flag.js';
 import { changeKey, parseWriteFlags } from './change-key.js';
 import { withKeysPorts } from './many-keys.js';
-import { changeFlags, confirmAndRunPlan } from './run-maintenance.js';
+import { changeFlags, planAndRun } from './run-maintenance.js';
 
 /** The deleted values wait in memory until the result is printed. */
 const prevKeysMax = 10_000;
@@ -110,7 +109,7 @@ export function parseSelection({ operands, flags }: Invocation): KeySelection | 
 
 function deleteSelection(selection: KeySelection, invocation: Invocation): Promise<number> {
   const { flags, io } = invocation;
-  return withClient(invocation, async (client, target) => {
+  return planAndRun(invocation, async (client, target) => {
     if (selection.kind === 'prefix') {
       await explainWrongPath(client, target, { key: toBytes(selection.from) }, invocation);
     }
@@ -118,7 +117,7 @@ function deleteSelection(selection: KeySelection, invocation: Invocation): Promi
       countDeletion(ports, selection, flags.has('bypass-kubernetes')),
     );
     if (counted.kind !== 'counted') {
-      return confirmAndRunPlan(client, counted, target, invocation);
+      return counted;
     }
     const keepsDeleted = flags.has('prev-kv');
     if (keepsDeleted && counted.count > prevKeysMax) {
@@ -131,8 +130,7 @@ function deleteSelection(selection: KeySelection, invocation: Invocation): Promi
       keepsDeleted,
       snapshotPath: await offerSnapshot(counted, client, invocation),
     };
-    const planned = await withKeysPorts(client, target, io, (ports) => planDeletion(ports, counted, options));
-    return confirmAndRunPlan(client, planned, target, invocation);
+    return withKeysPorts(client, target, io, (ports) => planDeletion(ports, counted, options));
   });
 }
 

@@ -6,10 +6,9 @@ import { boundBusyHeap } from '../../base/heap-bounds.js';
 import { byteSize } from '../../base/text/quantities.js';
 import { inputName, readInput } from '../read/decode-input.js';
 import type { Command, CommandIo } from '../shared/command.js';
-import { withClient } from '../shared/connection.js';
 import { leaseFlags, parseLeaseFlags } from './lease-flags.js';
 import { bypassFlag, withKeysPorts } from './many-keys.js';
-import { confirmAndRunPlan, gateFlags, showSecretsFlag } from './run-maintenance.js';
+import { gateFlags, planAndRun, showSecretsFlag } from './run-maintenance.js';
 
 export const importCommand: Command = {
   name: 'import',
@@ -47,12 +46,9 @@ export const importCommand: Command = {
       overwrites: flags.has('overwrite'),
       bypasses: flags.has(bypassFlag.name),
     };
-    return withClient(invocation, async (client, target) => {
-      const planned = await withKeysPorts(client, target, io, (ports) =>
-        prepareImport(ports, request, target.contextName),
-      );
-      return confirmAndRunPlan(client, planned, target, invocation);
-    });
+    return planAndRun(invocation, (client, target) =>
+      withKeysPorts(client, target, io, (ports) => prepareImport(ports, request, target.contextName)),
+    );
   },
 };
 

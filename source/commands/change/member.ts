@@ -4,6 +4,7 @@ import { auditPath, readAuditLog } from '../../actions/plans/audit-file.js';
 import {
   type MembershipFacts,
   planAddition,
+  planLeaderMove,
   planPromotion,
   planRemoval,
   planUpdate,
@@ -15,10 +16,10 @@ import { collectMembershipFacts } from '../../actions/prepare/prepare-plan.js';
 import { userHome } from '../../base/files/user-home.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
-import { type ConnectionTarget, withClient } from '../shared/connection.js';
+import type { ConnectionTarget } from '../shared/connection.js';
 import { parseTextFlag } from '../shared/text-flag.js';
 import { findMember, findMemberIfAny } from './find-member.js';
-import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
+import { gateFlags, planAndRun } from './run-maintenance.js';
 
 interface Action {
   /** The numbers of operands that it takes. */
@@ -120,15 +121,28 @@ export const memberCommand: Command = {
   },
 };
 
-/** Plans a change on the present state of the cluster, and runs it after a confirmation. */
-export function changeMembers(
+export const moveLeaderCommand: Command = {
+  name: 'move-leader',
+  summary: 'make another member the leader',
+  description: 'Shows a plan and asks for confirmation.',
+  operands: 'MEMBER',
+  flags: gateFlags,
+  examples: {
+    'etcdscope move-leader m2': 'transfer the leadership to m2, for example before a restart of m1',
+  },
+  run: (invocation) => {
+    const [member = ''] = invocation.operands;
+    return changeMembers((facts) => planLeaderMove(facts, findMember(facts.evidence, member)), invocation);
+  },
+};
+
+function changeMembers(
   plan: (facts: MembershipFacts) => PlanResult,
   invocation: Invocation,
 ): Promise<number> {
-  return withClient(invocation, async (client, target) => {
-    const planned = plan(await collectFacts(client, target, invocation));
-    return confirmAndRunPlan(client, planned, target, invocation);
-  });
+  return planAndRun(invocation, async (client, target) =>
+    plan(await collectFacts(client, target, invocation)),
+  );
 }
 
 async function collectFacts(

@@ -1,8 +1,7 @@
 import { prepareReclaim, type ReclaimOptions } from '../../actions/prepare/prepare-plan.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
-import { withClient } from '../shared/connection.js';
 import { createPlanningPorts, parseKeepFlag } from './planning.js';
-import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
+import { gateFlags, planAndRun } from './run-maintenance.js';
 
 export const reclaimCommand: Command = {
   name: 'reclaim',
@@ -35,11 +34,9 @@ export const reclaimCommand: Command = {
   },
   run: (invocation) => {
     const options = parseRequest(invocation);
-    return withClient(invocation, async (client, target) => {
-      const ports = createPlanningPorts(client, target, invocation.io);
-      const planned = await prepareReclaim(ports, options, target.contextName);
-      return confirmAndRunPlan(client, planned, target, invocation);
-    });
+    return planAndRun(invocation, (client, target) =>
+      prepareReclaim(createPlanningPorts(client, target, invocation.io), options, target.contextName),
+    );
   },
 };
 

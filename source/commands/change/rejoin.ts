@@ -1,5 +1,6 @@
 import { addPlanAgain } from '../../actions/plans/plan.js';
 import { findClusterToJoin, prepareRejoin } from '../../actions/rescue/prepare-rejoin.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import type { Command, FlagSpec, Invocation } from '../shared/command.js';
 import { openClient } from '../shared/connection.js';
@@ -58,27 +59,20 @@ function runRejoin(invocation: Invocation): Promise<number> {
     again: repeatArguments('rejoin', ownFlags, invocation),
   };
   return withMemberClient(invocation, async (anyClient, connection) => {
-    const { situation, endpoints } = await withProgress(io, (task) =>
-      findClusterToJoin(request, createRescuePorts(anyClient, connection, invocation, task)),
-    );
+    const createPorts = (client: EtcdClient, task: Task) =>
+      createRescuePorts(client, connection, invocation, task);
+    const findCluster = (task: Task) => findClusterToJoin(request, createPorts(anyClient, task));
+    const { situation, endpoints } = await withProgress(io, findCluster);
     // The first client may have chosen this member's old cluster.
     const client = await openClient({ ...connection.options, endpoints, otherMembers: undefined });
     const checked = { fingerprint: '' };
     try {
       const planned = await withProgress(io, (task) =>
-        prepareRejoin(situation, request, createRescuePorts(client, connection, invocation, task), checked),
+        prepareRejoin(situation, request, createPorts(client, task), checked),
       );
       const planAgain = async (task: Task) => {
-        const now = await findClusterToJoin(
-          request,
-          createRescuePorts(anyClient, connection, invocation, task),
-        );
-        return prepareRejoin(
-          now.situation,
-          request,
-          createRescuePorts(client, connection, invocation, task),
-          checked,
-        );
+        const now = await findCluster(task);
+        return prepareRejoin(now.situation, request, createPorts(client, task), checked);
       };
       return await confirmAndRunPlan(client, addPlanAgain(planned, planAgain), connection, invocation);
     } finally {

@@ -36,7 +36,7 @@ import { renderText } from '../../messages/render.js';
 import { renderScript, type Script } from '../../messages/script.js';
 import { probeCluster, type ReadHost } from '../../triage/probe.js';
 import type { CommandIo, FlagSpec, Invocation } from '../shared/command.js';
-import type { ConnectionTarget } from '../shared/connection.js';
+import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';
 import { writeHint } from '../shared/output/hint.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
@@ -224,6 +224,15 @@ export async function confirmAndRunPlan(
   return 0;
 }
 
+/** Connects, plans a change on the present state of the cluster, and calls `confirmAndRunPlan`. */
+export const planAndRun = (
+  invocation: Invocation,
+  plan: (client: EtcdClient, target: ConnectionTarget) => Promise<PlanResult>,
+): Promise<number> =>
+  withClient(invocation, async (client, target) =>
+    confirmAndRunPlan(client, await plan(client, target), target, invocation),
+  );
+
 function explainNoStart({ message }: RunResult, io: CommandIo): ExpectedError {
   io.signal.throwIfAborted();
   const next = io.screen === undefined ? 'run the command again for a new plan' : 'plan again';
@@ -394,9 +403,7 @@ function planJson(plan: MaintenancePlan, flags: CommandFlags): Json {
     checks: checks.map(({ result, text, doubt }) => ({ result, text: render(text), doubt })),
     undo: render(undo),
     ...(undoCommands.length > 0 && { undoCommands }),
-    ...(backup === undefined
-      ? {}
-      : { backup: { text: backup.text, command: commandText(backup.command, flags) } }),
+    ...(backup && { backup: { text: backup.text, command: commandText(backup.command, flags) } }),
     ...(start === undefined ? {} : { start: renderScript(start, flags).join('\n') }),
     ...(next === undefined ? {} : { next: renderScript(next, flags).join('\n') }),
   };

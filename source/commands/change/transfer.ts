@@ -2,11 +2,10 @@ import { selectKey, selectPrefix } from '../../actions/edit/selection.js';
 import { prepareTransfer, type TransferRequest } from '../../actions/keys/transfer-plan.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
-import { withClient } from '../shared/connection.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { explainWrongPath } from '../shared/no-keys.js';
 import { bypassFlag, withKeysPorts } from './many-keys.js';
-import { confirmAndRunPlan, gateFlags, showSecretsFlag } from './run-maintenance.js';
+import { gateFlags, planAndRun, showSecretsFlag } from './run-maintenance.js';
 
 const shared = {
   operands: 'KEY NEW_KEY',
@@ -69,12 +68,11 @@ export function parseTransfer(
 
 function transfer(change: TransferRequest['change'], invocation: Invocation): Promise<number> {
   const request = parseTransfer(change, invocation);
-  return withClient(invocation, async (client, target) => {
+  return planAndRun(invocation, async (client, target) => {
     const { kind, from } = request.source;
     await explainWrongPath(client, target, { key: toBytes(from), isSingle: kind === 'key' }, invocation);
-    const planned = await withKeysPorts(client, target, invocation.io, (ports) =>
+    return withKeysPorts(client, target, invocation.io, (ports) =>
       prepareTransfer(ports, request, target.contextName),
     );
-    return confirmAndRunPlan(client, planned, target, invocation);
   });
 }

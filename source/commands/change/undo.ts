@@ -30,7 +30,7 @@ import { CommandPast, pastBackupsFlag } from '../shared/past.js';
 import { parseSelection } from './del.js';
 import { readKeyFile } from './import.js';
 import { bypassFlag, withKeysPorts } from './many-keys.js';
-import { confirmAndRunPlan, gateFlags, showSecretsFlag } from './run-maintenance.js';
+import { gateFlags, planAndRun, showSecretsFlag } from './run-maintenance.js';
 import { parseTransfer } from './transfer.js';
 
 export const undoCommand: Command = {
@@ -101,13 +101,13 @@ export const undoCommand: Command = {
       allowsUnproven: flags.has('allow-unproven'),
       command: onExamined('undo', ...invocation.operands, ...repeatFlags(flags)),
     };
-    return withClient(invocation, async (client, target) => {
+    return planAndRun(invocation, async (client, target) => {
       const past = new CommandPast(client, target, io);
       const planned = await withKeysPorts(past.client, target, io, (ports) =>
         prepareUndo({ ...ports, past: past.client.past, gaps: past.gaps }, request, target.contextName),
       );
       await past.announce();
-      return confirmAndRunPlan(client, planned, target, invocation);
+      return planned;
     });
   },
 };
@@ -197,22 +197,19 @@ async function recallChange(
 ): Promise<PlannedChange<LoggedIdentity>> {
   const { operands, flags, io } = invocation;
   const [first = ''] = operands;
+  const parseKey = (text: string) => fromBytes(parseKeyOperand(text, flags.has('hex')));
   if (name === 'del' && operands.length > 0 && operands.length <= 2) {
-    const selection =
-      parseSelection(invocation) ?? selectKey(fromBytes(parseKeyOperand(first, flags.has('hex'))));
-    return recallDeletion(selection, revision);
+    return recallDeletion(parseSelection(invocation) ?? selectKey(parseKey(first)), revision);
   }
   if (name === markedDeletionName && !flags.has('from-key') && !flags.has('prefix')) {
-    const marked = parseMarkedOperands(operands, (text) =>
-      fromBytes(parseKeyOperand(text, flags.has('hex'))),
-    );
+    const marked = parseMarkedOperands(operands, parseKey);
     if (marked === undefined) {
       throw new UsageError(`after ${markedDeletionName}, write key=KEY or prefix=PREFIX for each marked row`);
     }
     return recallDeletion(marked, revision);
   }
   if (name === 'put' && operands.length === 1 && !flags.has('from-key') && !flags.has('prefix')) {
-    return recallPut(fromBytes(parseKeyOperand(first, flags.has('hex'))));
+    return recallPut(parseKey(first));
   }
   if ((name === 'cp' || name === 'mv') && operands.length === 2 && !flags.has('from-key')) {
     return recallTransfer(parseTransfer(name === 'cp' ? 'copy' : 'move', invocation), revision);

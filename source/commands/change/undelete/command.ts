@@ -38,10 +38,9 @@ import { parseTextFlag } from '../../shared/text-flag.js';
 import { withTimelinePorts } from '../../shared/timeline.js';
 import { leaseFlags, parseLeaseFlags } from '../lease-flags.js';
 import { confirmAndRunPlan } from '../run-maintenance.js';
-import { chooseSearchCode, unsearchedPast } from './exit-code.js';
 import { findIncident, formatChoices, listIncidents } from './incidents.js';
 import { resolveKeyOperand, type UndeleteInvocation } from './key-operand.js';
-import { listFound, printRestoration } from './print.js';
+import { chooseSearchCode, listFound, printRestoration, unsearchedPast } from './print.js';
 import { type Connection, requireSameCluster } from './same-cluster.js';
 import { offerToSave, saveKeys } from './save.js';
 

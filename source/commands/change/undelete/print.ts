@@ -39,13 +39,13 @@ import { findSudo } from '../../../local/find-sudo.js';
 import { readCallerFlags, renderForCaller } from '../../../messages/caller.js';
 import { describeKubectlTarget } from '../../../messages/kubectl.js';
 import { boundsJson } from '../../read/timeline/json.js';
-import type { Invocation } from '../../shared/command.js';
+import type { ExitCode, Invocation } from '../../shared/command.js';
 import { formatFlag } from '../../shared/output/format.js';
 import { writeHint } from '../../shared/output/hint.js';
 import { createPrinter } from '../../shared/output/printer.js';
 import { maskedHint } from '../../shared/output/stored-value.js';
 import { linesText, write } from '../../shared/output/write.js';
-import { chooseSearchCode } from './exit-code.js';
+import { incompletePast } from '../../shared/past.js';
 
 /** Prints the objects for `kubectl apply`, or saves them in a file. The remarks go to stderr. */
 export async function printRestoration(deletion: FoundDeletion, { flags, io }: Invocation): Promise<number> {
@@ -224,4 +224,17 @@ export async function listFound(deletion: FoundDeletion, invocation: Invocation)
       ]),
   });
   return chooseExitCode(deletion);
+}
+
+export const unsearchedPast: ExitCode = {
+  code: incompletePast.code,
+  meaning: 'older deletions were not searched, because they are compacted and no write-ahead log can be read',
+};
+
+/** A script must not take a part of what was deleted for all of it. */
+export function chooseSearchCode(deletion: FoundDeletion): number {
+  if (isWhole(deletion)) {
+    return 0;
+  }
+  return deletion.noLog !== undefined && deletion.found.isComplete ? unsearchedPast.code : 1;
 }
