@@ -1,5 +1,6 @@
 import type { Permission } from '../../../proto/generated/authpb.js';
 import type { UserCredentials } from '../../etcd/connect/options.js';
+import type { GrantRange } from './rights.js';
 
 export type LeaseChange =
   | { readonly kind: 'grant-lease'; readonly ttlSeconds: number }
@@ -20,11 +21,7 @@ export type UserChange =
 export type RoleChange =
   | { readonly kind: 'add-role' | 'delete-role'; readonly role: string }
   | { readonly kind: 'grant-permission'; readonly role: string; readonly permission: Permission }
-  | {
-      readonly kind: 'revoke-permission';
-      readonly role: string;
-      readonly range: Pick<Permission, 'key' | 'rangeEnd'>;
-    };
+  | { readonly kind: 'revoke-permission'; readonly role: string; readonly range: GrantRange };
 
 export type AuthChange =
   /** `proof` is the login with which the operator will come back. */

@@ -54,7 +54,7 @@ export function grantsOfUser(user: User, roles: readonly Role[]): readonly Grant
   return roles.filter(({ name }) => user.roles.includes(name)).flatMap(({ grants }) => grants);
 }
 
-type Range = Pick<Grant, 'key' | 'rangeEnd'>;
+export type GrantRange = Pick<Grant, 'key' | 'rangeEnd'>;
 
-export const isSameRange = (one: Range, other: Range): boolean =>
+export const isSameRange = (one: GrantRange, other: GrantRange): boolean =>
   Buffer.compare(one.key, other.key) === 0 && Buffer.compare(one.rangeEnd, other.rangeEnd) === 0;

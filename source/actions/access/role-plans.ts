@@ -15,9 +15,14 @@ import {
   refuseMissing,
   skipPlan,
 } from './draft.js';
-import { describeGrant, isSameRange, namePermission, type Role, rootName } from './rights.js';
-
-type Range = Pick<Permission, 'key' | 'rangeEnd'>;
+import {
+  describeGrant,
+  type GrantRange,
+  isSameRange,
+  namePermission,
+  type Role,
+  rootName,
+} from './rights.js';
 
 export async function draftRoleChange(change: RoleChange, context: AccountContext): Promise<Drafted> {
   const role = await context.accounts.findRole(change.role);
@@ -128,7 +133,7 @@ async function draftGrant(role: Role, permission: Permission, context: AccountCo
 }
 
 /** Warns if a permission looks wider than it is. */
-function checkReach({ key, rangeEnd }: Range): readonly PlanCheck[] {
+function checkReach({ key, rangeEnd }: GrantRange): readonly PlanCheck[] {
   if (fromBytes(key).endsWith('*')) {
     return [
       cautionCheck(
@@ -141,7 +146,7 @@ function checkReach({ key, rangeEnd }: Range): readonly PlanCheck[] {
   return fromBytes(key).endsWith('/') && rangeEnd.length === 0 ? [cautionCheck(text)] : [];
 }
 
-async function draftRevocation(role: Role, range: Range, context: AccountContext): Promise<Drafted> {
+async function draftRevocation(role: Role, range: GrantRange, context: AccountContext): Promise<Drafted> {
   const name = safeText(role.name);
   const grants = role.grants.filter((grant) => isSameRange(grant, range));
   const [grant] = grants;
@@ -178,7 +183,7 @@ function revocationWords({ name }: Role, grant: Grant): readonly string[] | unde
 }
 
 /** Returns undefined for keys that cannot be typed. */
-function rangeWords(range: Range): readonly string[] | undefined {
+function rangeWords(range: GrantRange): readonly string[] | undefined {
   const { from, to } = spanOf(range);
   const flag = to === prefixEnd(from) ? '--prefix' : to === endOfKeys ? '--from-key' : undefined;
   const keys =

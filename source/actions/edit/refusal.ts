@@ -3,7 +3,7 @@ import { plainText } from '../../base/text/plain-text.js';
 import { describeValue } from '../../kubernetes/codec/describe.js';
 import { isEncrypted, isKubernetesProtobuf, readTypeMeta } from '../../kubernetes/codec/envelope.js';
 import { recognizeValue } from '../../kubernetes/codec/formats/recognize.js';
-import { type KubectlVerb, kubectlLine, type ObjectType } from '../../kubernetes/codec/kubectl.js';
+import { kubectlLine, type ObjectType } from '../../kubernetes/codec/kubectl.js';
 import { isApiServerKey, registryKey } from '../../kubernetes/codec/registry-key.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
 import { message, type Text } from '../../messages/message.js';
@@ -37,10 +37,6 @@ function typeOf(value: Uint8Array | undefined): ObjectType | undefined {
   return object?.kind === 'object' ? object : undefined;
 }
 
-function isProtobuf(value: Uint8Array | undefined): boolean {
-  return value !== undefined && isKubernetesProtobuf(value);
-}
-
 /** True when a Kubernetes API server is known to keep this key. */
 export function isKubernetes({ key, value, isKept = false }: Subject): boolean {
   return isKept || isApiServerKey(fromBytes(key), value);
@@ -51,17 +47,10 @@ export function isSecretSubject({ key, value }: Subject): boolean {
   return isSecretValue(fromBytes(key), value);
 }
 
-const verbs: Readonly<Record<Change, KubectlVerb>> = {
-  edit: 'edit',
-  put: 'edit',
-  delete: 'delete',
-  restore: 'edit',
-};
-
 /** Returns the kubectl command that makes the same change. Undefined when there is none. */
 function suggestKubectl(change: Change, { key, value }: Subject): string | undefined {
   const object = registryKey(Buffer.from(key).toString(), value);
-  return object === undefined ? undefined : kubectlLine(verbs[change], object, typeOf(value));
+  return object && kubectlLine(change === 'delete' ? 'delete' : 'edit', object, typeOf(value));
 }
 
 export interface Refusal {
@@ -82,7 +71,7 @@ export function findRefusal(change: Change, subject: Subject, bypasses: boolean)
     const way = suggestKubectl(change, subject);
     const instead =
       way === undefined ? 'leave it to the API server' : message`in this cluster, use ${shellCommand(way)}`;
-    if (change === 'edit' && isProtobuf(subject.value)) {
+    if (change === 'edit' && subject.value !== undefined && isKubernetesProtobuf(subject.value)) {
       return buildRefusal(
         message`Kubernetes stores this key as protobuf, which cannot be written from text: ${instead}.`,
       );

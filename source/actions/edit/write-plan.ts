@@ -17,7 +17,7 @@ import { confirmationFor } from '../plans/confirmation.js';
 import type { KeysEffect } from '../plans/effects/effect.js';
 import { measureWrite } from '../plans/effects/write-volume.js';
 import { formatIfCluster } from '../plans/if-cluster.js';
-import type { PlanCheck, PlanResult, StoredBefore, WriteStep } from '../plans/plan.js';
+import type { PlanCheck, PlanResult, WriteStep } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
 import { buildTransaction } from '../plans/write-step.js';
 import { previewChange } from './preview.js';
@@ -157,10 +157,7 @@ function buildWriteStep(
   { key, value, lease, ttlSeconds, restoredRevision }: WriteRequest,
   { current, revision }: WriteFacts,
 ): WriteStep {
-  const before: StoredBefore | undefined =
-    current === undefined
-      ? undefined
-      : { modRevision: current.modRevision, value: current.value, lease: current.lease };
+  const before = current && { modRevision: current.modRevision, value: current.value, lease: current.lease };
   // etcd can keep a lease only for a key that exists.
   const kept = lease === 'keep' && current === undefined ? 0n : lease;
   const step = {
@@ -236,14 +233,9 @@ function leaseText(
 
 function checkKey({ key, value }: WriteRequest, { current, isKept }: WriteFacts): readonly PlanCheck[] {
   const isKube = [current?.value, value].some((each) => isKubernetes({ key, value: each, isKept }));
-  return isKube
-    ? [
-        {
-          result: 'caution',
-          text: 'this bypasses the API server: nothing validates or converts the value, and a wrong value can stop controllers',
-        },
-      ]
-    : [];
+  const text =
+    'this bypasses the API server: nothing validates or converts the value, and a wrong value can stop controllers';
+  return isKube ? [cautionCheck(text)] : [];
 }
 
 /** A registration that comes back without its lease outlives its owner. */

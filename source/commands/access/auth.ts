@@ -33,19 +33,17 @@ export const authCommand = createActionCommand(
     status: {
       operands: '',
       summary: 'show whether authentication is on; needs no login',
-      isChange: false,
+      isListing: true,
       run: showStatus,
     },
     enable: {
       operands: '',
       summary: 'enable authentication, after checking that you can still log in',
-      isChange: true,
       run: enable,
     },
     disable: {
       operands: '',
       summary: 'disable authentication',
-      isChange: true,
       run: (invocation) => runChange({ kind: 'disable-auth' }, invocation),
     },
   },

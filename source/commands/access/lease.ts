@@ -28,6 +28,7 @@ import { rightAligned, type Table } from '../shared/output/table.js';
 import { linesText } from '../shared/output/write.js';
 import {
   createActionCommand,
+  createLimitFlag,
   formatChange,
   loadEtcdctlPrinter,
   planAndRunChange,
@@ -48,13 +49,7 @@ const command = createActionCommand(
         actions: ['timetolive'],
         description: 'list all keys that are attached to the lease',
       },
-      {
-        name: 'limit',
-        type: 'string',
-        placeholder: 'N',
-        actions: ['list'],
-        description: `read at most N leases (default ${listedByDefault})`,
-      },
+      createLimitFlag('leases', listedByDefault),
       {
         name: 'once',
         type: 'boolean',
@@ -87,28 +82,21 @@ const command = createActionCommand(
     list: {
       operands: '',
       summary: 'list the leases with TTL, time left and keys',
-      isChange: false,
+      isListing: true,
       run: list,
     },
-    timetolive: { operands: 'LEASE', summary: 'show one lease', isChange: false, run: show },
+    timetolive: { operands: 'LEASE', summary: 'show one lease', isListing: true, run: show },
     grant: {
       operands: 'TTL',
       summary: 'create a lease; TTL is in seconds, or a duration such as 10m',
-      isChange: true,
       run: grant,
     },
     'keep-alive': {
       operands: 'LEASE',
       summary: 'renew a lease until the command is stopped',
-      isChange: true,
       run: keepAlive,
     },
-    revoke: {
-      operands: '[LEASE]',
-      summary: 'revoke a lease, which deletes its keys',
-      isChange: true,
-      run: revoke,
-    },
+    revoke: { operands: '[LEASE]', summary: 'revoke a lease, which deletes its keys', run: revoke },
   },
 );
 

@@ -1,8 +1,7 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
-import type { Permission } from '../../../proto/generated/authpb.js';
 import { AccountReader, accountsMax } from '../../actions/access/accounts.js';
 import { refuseMissing } from '../../actions/access/draft.js';
-import { describePermissions, permissionTypes } from '../../actions/access/rights.js';
+import { describePermissions, type GrantRange, permissionTypes } from '../../actions/access/rights.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { renderForCaller } from '../../messages/caller.js';
@@ -15,6 +14,7 @@ import { roleJson } from './rights-json.js';
 import {
   createActionCommand,
   createBypassFlag,
+  createLimitFlag,
   describeAuthOff,
   describeLimit,
   parseName,
@@ -41,13 +41,7 @@ export const roleCommand = createActionCommand(
         actions: permissionActions,
         description: 'select KEY and all later keys',
       },
-      {
-        name: 'limit',
-        type: 'string',
-        placeholder: 'N',
-        actions: ['list'],
-        description: `read at most N roles (default ${accountsMax})`,
-      },
+      createLimitFlag('roles', accountsMax),
       createBypassFlag('delete', ...permissionActions),
       { ...ifClusterFlag, actions: ['delete', ...permissionActions] },
       {
@@ -72,30 +66,26 @@ export const roleCommand = createActionCommand(
     },
   },
   {
-    list: { operands: '', summary: 'list the roles with their permissions', isChange: false, run: list },
-    get: { operands: 'ROLE', summary: 'show the permissions of a role', isChange: false, run: show },
+    list: { operands: '', summary: 'list the roles with their permissions', isListing: true, run: list },
+    get: { operands: 'ROLE', summary: 'show the permissions of a role', isListing: true, run: show },
     add: {
       operands: 'ROLE',
       summary: 'add a role',
-      isChange: true,
       run: (invocation) => runChange({ kind: 'add-role', role: parseRole(invocation) }, invocation),
     },
     delete: {
       operands: 'ROLE',
       summary: 'delete a role, and remove it from its users',
-      isChange: true,
       run: (invocation) => runChange({ kind: 'delete-role', role: parseRole(invocation) }, invocation),
     },
     'grant-permission': {
       operands: 'ROLE TYPE KEY [RANGE_END]',
       summary: 'grant access to a key or a range; TYPE is read, write or readwrite',
-      isChange: true,
       run: grant,
     },
     'revoke-permission': {
       operands: 'ROLE KEY [RANGE_END]',
       summary: 'remove the permission for exactly this key or range',
-      isChange: true,
       run: revoke,
     },
   },
@@ -162,10 +152,7 @@ function revoke(invocation: Invocation): Promise<number> {
   return runChange({ kind: 'revoke-permission', role: parseRole(invocation), range }, invocation);
 }
 
-function parseRange(
-  [first = '', end]: readonly string[],
-  flags: FlagValues,
-): Pick<Permission, 'key' | 'rangeEnd'> {
+function parseRange([first = '', end]: readonly string[], flags: FlagValues): GrantRange {
   if ([end !== undefined, flags.has('prefix'), flags.has('from-key')].filter(Boolean).length > 1) {
     throw new UsageError('use only one of RANGE_END, --prefix and --from-key');
   }

@@ -22,8 +22,8 @@ export interface Action {
   /** As the help shows them: `ROLE KEY [RANGE_END]`. */
   readonly operands: string;
   readonly summary: string;
-  /** False for an action that only reads. */
-  readonly isChange: boolean;
+  /** Set for an action that only reads. */
+  readonly isListing?: true;
   /** The operands of the invocation are those after the action's name. @returns the exit code */
   readonly run: (invocation: Invocation) => Promise<number>;
 }
@@ -35,13 +35,21 @@ export const createBypassFlag = (...actions: readonly string[]): FlagSpec => ({
   description: "allow a change that may lock out Kubernetes' API server",
 });
 
+export const createLimitFlag = (things: string, byDefault: number): FlagSpec => ({
+  name: 'limit',
+  type: 'string',
+  placeholder: 'N',
+  actions: ['list'],
+  description: `read at most N ${things} (default ${byDefault})`,
+});
+
 /** Creates a command whose first operand names one of these actions. */
 export function createActionCommand(
   own: Pick<Command, 'name' | 'summary' | 'description' | 'flags' | 'examples'>,
   actions: Readonly<Record<string, Action>>,
 ): Command {
   const entries = Object.entries(actions);
-  const changes = entries.filter(([, { isChange }]) => isChange).map(([name]) => name);
+  const changes = entries.filter(([, { isListing }]) => !isListing).map(([name]) => name);
   const sharedFlags = gateFlags.map(
     (flag): FlagSpec =>
       flag.name === formatFlag.name

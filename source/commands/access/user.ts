@@ -14,6 +14,7 @@ import { userJson } from './rights-json.js';
 import {
   createActionCommand,
   createBypassFlag,
+  createLimitFlag,
   describeAuthOff,
   describeLimit,
   parseName,
@@ -32,13 +33,7 @@ export const userCommand = createActionCommand(
         actions: ['get'],
         description: 'also list the permissions of each role',
       },
-      {
-        name: 'limit',
-        type: 'string',
-        placeholder: 'N',
-        actions: ['list'],
-        description: `read at most N users (default ${accountsMax})`,
-      },
+      createLimitFlag('users', accountsMax),
       {
         name: 'interactive',
         type: 'boolean',
@@ -82,36 +77,23 @@ export const userCommand = createActionCommand(
     },
   },
   {
-    list: { operands: '', summary: 'list the users with their roles', isChange: false, run: list },
-    get: { operands: 'USER', summary: 'show what a user may do', isChange: false, run: show },
-    add: {
-      operands: 'USER',
-      summary: 'add a user; USER:PASSWORD also sets the password',
-      isChange: true,
-      run: add,
-    },
-    passwd: {
-      operands: 'USER',
-      summary: 'change the password of a user',
-      isChange: true,
-      run: changePassword,
-    },
+    list: { operands: '', summary: 'list the users with their roles', isListing: true, run: list },
+    get: { operands: 'USER', summary: 'show what a user may do', isListing: true, run: show },
+    add: { operands: 'USER', summary: 'add a user; USER:PASSWORD also sets the password', run: add },
+    passwd: { operands: 'USER', summary: 'change the password of a user', run: changePassword },
     delete: {
       operands: 'USER',
       summary: 'delete a user',
-      isChange: true,
       run: (invocation) => runChange({ kind: 'delete-user', user: parseUser(invocation) }, invocation),
     },
     'grant-role': {
       operands: 'USER ROLE',
       summary: 'grant a role to a user',
-      isChange: true,
       run: (invocation) => changeRole('grant-role', invocation),
     },
     'revoke-role': {
       operands: 'USER ROLE',
       summary: 'revoke a role from a user',
-      isChange: true,
       run: (invocation) => changeRole('revoke-role', invocation),
     },
   },
