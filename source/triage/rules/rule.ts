@@ -116,3 +116,11 @@ export function reportUnknown(
 ): PlainVerdict {
   return { severity: 'unknown', subject, title, why: '', evidence, next };
 }
+
+export type KubernetesVerdict<Code extends string = string> = Verdict<Code> & {
+  /**
+   * Sorts the finding as if it came from this rule, because it is an earlier or a later cause than the usual findings
+   * of its own rule.
+   */
+  readonly placeOf?: 'static-pods' | 'values' | 'api-server' | 'webhooks' | 'controllers';
+};

@@ -20,7 +20,7 @@ import type { Finding, FindingCode } from '../../../source/triage/result/finding
 import type { KubernetesCheck } from '../../../source/triage/result/kubernetes-check.js';
 import type { RuleId } from '../../../source/triage/result/rule-id.js';
 import { buildEtcdChain } from '../../../source/triage/rules/judge-etcd.js';
-import { apiServerLink } from '../../../source/triage/rules/kubernetes/links/api-server.js';
+import { apiServerLink } from '../../../source/triage/rules/kubernetes/links.js';
 import { reportOk, reportUnknown, toFinding } from '../../../source/triage/rules/rule.js';
 import { clusterOf, hostOf, membersOf } from '../../support/triage/cluster-evidence.js';
 import { withLocal } from '../../support/triage/local.js';

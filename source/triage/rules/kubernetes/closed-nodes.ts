@@ -1,8 +1,10 @@
 /** Explains pods that every node rejects with a cordon or a taint. A command is printed only if it opens a node to them. */
 
+import { minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { changeWithKubectl } from '../../../messages/kubectl.js';
 import { hostCommand } from '../../../messages/typed-command.js';
+import { findOldLeases } from '../../evidence/kubernetes/cluster-time.js';
 import type {
   BlockedGroup,
   KubernetesEvidence,
@@ -13,7 +15,6 @@ import { formatNames } from '../../evidence/kubernetes/names.js';
 import { cordonTaint, isLeaving, isNodeReady } from '../../evidence/kubernetes/node-lifecycle.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import type { Verdict } from '../rule.js';
-import { hasAutoscaler } from './scale-up.js';
 
 type Explanation = Pick<Verdict, 'subject' | 'title' | 'next' | 'commands'>;
 
@@ -164,4 +165,15 @@ function explainMasters(masters: readonly NodeEvidence[], isAutoscaled: boolean)
           removals.size === 0 ? showTaints : changeWithKubectl('taint', 'nodes', '--all', ...removals),
         )),
   };
+}
+
+/** The cluster autoscaler and Karpenter both give up on a new node after this time. */
+export const scaleUpMaxMs = 15 * minuteMs;
+
+const autoscalerLeases = ['cluster-autoscaler', 'karpenter-leader-election'];
+
+/** An autoscaler outside `kube-system` shows only in its events. */
+export function hasAutoscaler({ oldestMs }: BlockedGroup, evidence: KubernetesEvidence): boolean {
+  const leases = evidence.systemLeases.items.filter(({ name }) => autoscalerLeases.includes(name));
+  return (evidence.scaledUpAtMs ?? 0) >= oldestMs || findOldLeases(leases, evidence).length < leases.length;
 }

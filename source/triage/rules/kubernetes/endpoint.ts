@@ -21,9 +21,9 @@ import { formatNames } from '../../evidence/kubernetes/names.js';
 import { findSilentNodes } from '../../evidence/kubernetes/node-lifecycle.js';
 import type { Advice } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
+import type { KubernetesVerdict } from '../rule.js';
 import { adviseFirewall } from '../steps/firewall-advice.js';
 import { showProgram } from '../steps/host-commands.js';
-import type { KubernetesVerdict } from './finding.js';
 
 type Cause = Advice & { readonly title: string };
 

@@ -12,11 +12,10 @@ import { findRecentStart, hasJustStarted } from '../../evidence/kubernetes/host-
 import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { listJoining } from '../membership/joining.js';
-import { defineRule, reportOk, type Verdict } from '../rule.js';
+import { defineRule, type KubernetesVerdict, reportOk, type Verdict } from '../rule.js';
 import { showProgram } from '../steps/host-commands.js';
 import { showMembers, showObjects } from '../steps/view-commands.js';
 import { isControllerDown } from './controllers.js';
-import type { KubernetesVerdict } from './finding.js';
 
 const codes = [
   'host-node-missing',

@@ -12,21 +12,17 @@ import {
 } from '../../result/severity.js';
 import { adviseClockFirst } from '../host/clock.js';
 import { findFaults, judgeLink } from '../link.js';
-import { type CodeOf, runRule } from '../rule.js';
+import { type CodeOf, type KubernetesVerdict, runRule } from '../rule.js';
 import { addKubectlTarget } from '../steps/kubectl-target.js';
 import { stopMemberFirst } from '../steps/stop-first.js';
 import { bypassRule } from './bypass.js';
 import { etcdRule } from './etcd.js';
-import type { KubernetesVerdict } from './finding.js';
 import { hostClockRule } from './host/clock.js';
 import { hostServicesRule } from './host/services.js';
-import { apiServerLink } from './links/api-server.js';
-import { controllersLink } from './links/controllers.js';
-import { endpointLink } from './links/endpoint.js';
-import { essentialsLink } from './links/essentials.js';
+import { apiServerLink, controllersLink, endpointLink, essentialsLink } from './links.js';
 import { isUnreadable, readingRule } from './reading.js';
 import { coverageRule } from './storage/coverage.js';
-import { largeObjectsRule } from './storage/large-objects.js';
+import { largeObjectsRule } from './storage/sizes.js';
 import { addSuspects } from './suspects.js';
 import { upgradeRule } from './upgrade/judge.js';
 

@@ -12,8 +12,7 @@ import {
   leaseTakeoverMs,
 } from '../../evidence/kubernetes/host-state.js';
 import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
-import { isLeaving } from '../../evidence/kubernetes/node-lifecycle.js';
-import { findServingRequest, listSettledNodes } from '../../evidence/kubernetes/settled-nodes.js';
+import { findServingRequest, isLeaving, listSettledNodes } from '../../evidence/kubernetes/node-lifecycle.js';
 import type { Advice } from '../../result/finding.js';
 import { reportOk, type Verdict } from '../rule.js';
 import { showObjects } from '../steps/view-commands.js';

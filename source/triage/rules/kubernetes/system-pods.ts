@@ -5,6 +5,7 @@ import { hostCommand } from '../../../messages/typed-command.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import type {
   KubernetesEvidence,
+  OomKill,
   PodEvidence,
   WorkloadEvidence,
 } from '../../evidence/kubernetes/evidence.js';
@@ -26,7 +27,6 @@ import { showObjects } from '../steps/view-commands.js';
 import { explainLostLease } from './controllers.js';
 import { blameNetworkPods, isFailingNetworkPod, startingStatus } from './network-pods.js';
 import { judgeNodes } from './nodes.js';
-import { adviseOnOomKill, describeMemoryLimit, findOomKill, nameOomKill } from './oom-killed-pods.js';
 import { judgeWebhooks } from './webhooks.js';
 
 const codes = [
@@ -283,3 +283,31 @@ function reportShort(workload: WorkloadEvidence, nowMs: number): Verdict<Code> {
     ],
   };
 }
+
+/** A pod with another status has another problem by now. */
+const findOomKill = ({ status, oomKill }: PodEvidence): OomKill | undefined =>
+  /^(?:Init:)?(?:CrashLoopBackOff|OOMKilled)$/u.test(status) ? oomKill : undefined;
+
+function describeMemoryLimit({ limit, isOfPod }: OomKill): string {
+  return limit === ''
+    ? 'it has no memory limit'
+    : `${isOfPod ? 'its pod’s' : 'its'} memory limit is ${limit}`;
+}
+
+/** Returns `OOMKilled, memory limit 256Mi` if that is true of every pod in the group. */
+function nameOomKill(group: Group<PodEvidence>): string | undefined {
+  const limit = findOomKill(group[0])?.limit;
+  if (limit === undefined || group.some((pod) => findOomKill(pod)?.limit !== limit)) {
+    return undefined;
+  }
+  return `OOMKilled, ${limit === '' ? 'no memory limit' : `memory limit ${limit}`}`;
+}
+
+/** Only the kernel's log of the node says which memory limit was reached. */
+const adviseOnOomKill = ({ limit }: OomKill, node: string): Advice => ({
+  next:
+    limit === ''
+      ? `on ${node}, read the kernel’s log, and find out what uses the node’s memory`
+      : `on ${node}, read the kernel’s log. If oom_memcg names this pod’s cgroup, raise the limit. global_oom means that the node ran out of memory`,
+  commands: [hostCommand('journalctl', '-k', '-n', '20', '--grep', 'oom-kill:')],
+});

@@ -15,10 +15,9 @@ import type {
 import { formatNames, serviceText } from '../../evidence/kubernetes/names.js';
 import type { Advice } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { defineRule, type KubernetesVerdict, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { showObjects } from '../steps/view-commands.js';
 import { type BundleFault, findBundleFault, renewBundle } from './ca-bundle.js';
-import type { KubernetesVerdict } from './finding.js';
 
 const codes = [
   'webhook-unavailable',

@@ -13,7 +13,7 @@ import type {
 import { isProblem } from '../../../../source/triage/result/severity.js';
 import { summarizeWork } from '../../../../source/triage/result/work-summary.js';
 import { judgeKubernetes } from '../../../../source/triage/rules/kubernetes/judge.js';
-import { apiServerLink } from '../../../../source/triage/rules/kubernetes/links/api-server.js';
+import { apiServerLink } from '../../../../source/triage/rules/kubernetes/links.js';
 import { masterWith } from '../../../support/kubernetes/example-faults.js';
 import { type FakeObject, lookAtFake } from '../../../support/kubernetes/fake-kubernetes.js';
 import {

@@ -4,8 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { dayMs, hourMs } from '../../../../source/base/text/quantities.js';
 import { isProblem } from '../../../../source/triage/result/severity.js';
-import { controllersLink } from '../../../../source/triage/rules/kubernetes/links/controllers.js';
-import { essentialsLink } from '../../../../source/triage/rules/kubernetes/links/essentials.js';
+import { controllersLink, essentialsLink } from '../../../../source/triage/rules/kubernetes/links.js';
 import { type FakeObject, judgeFake, lookAtFake } from '../../../support/kubernetes/fake-kubernetes.js';
 import {
   cordonMessage,

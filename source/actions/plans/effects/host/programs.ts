@@ -7,7 +7,7 @@ import {
   formatMinor,
   parseImageVersion,
   parseVersion,
-} from '../../../../triage/evidence/kubernetes/upgrade/versions.js';
+} from '../../../../triage/evidence/kubernetes/upgrade/evidence.js';
 import type { PlanCheck } from '../../plan.js';
 import { cautionCheck, doubtCheck, failCheck, passCheck } from '../../plan-checks.js';
 import { runProgram } from '../../run-program.js';

@@ -13,17 +13,15 @@ import { readKubeadmVersion } from '../../../../host/programs.js';
 import { readUnitActivity } from '../../../../host/units.js';
 import {
   controlPlane,
+  findNewest,
   type HostUpgrade,
   type KubeadmRun,
+  parseImageVersion,
+  parseVersion,
   restartMaxMs,
   upgradedPrograms,
   type Version,
 } from '../../../evidence/kubernetes/upgrade/evidence.js';
-import {
-  findNewest,
-  parseImageVersion,
-  parseVersion,
-} from '../../../evidence/kubernetes/upgrade/versions.js';
 import type { HostProbeOptions, KubernetesHost } from '../host/read-host.js';
 
 type Ports = Pick<HostProbeOptions, 'nowMs' | 'environment'>;

@@ -7,9 +7,10 @@ import {
   type ClusterConfiguration,
   type ControlPlanePod,
   configurationFields,
+  parseImageVersion,
+  parseVersion,
   upgradedPrograms,
 } from '../../../evidence/kubernetes/upgrade/evidence.js';
-import { parseImageVersion, parseVersion } from '../../../evidence/kubernetes/upgrade/versions.js';
 import { readConditions, timeAt } from '../parse-objects.js';
 
 /** Undefined for any other pod, and for an image without a version. */

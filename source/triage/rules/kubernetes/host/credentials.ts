@@ -8,9 +8,8 @@ import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
 import { listOverdueWork } from '../../../evidence/kubernetes/overdue-work.js';
 import { isControllerSilent } from '../../../evidence/kubernetes/silent-controllers.js';
 import { joinSteps } from '../../../result/finding.js';
-import { defineRule, reportOk, type Verdict } from '../../rule.js';
+import { defineRule, type KubernetesVerdict, reportOk, type Verdict } from '../../rule.js';
 import { rewriteKubeconfig } from '../../steps/kubeadm-commands.js';
-import type { KubernetesVerdict } from '../finding.js';
 import { explainKubeconfig, type KubeconfigFault, listRejectionTraits } from './kubeconfigs.js';
 
 const codes = [

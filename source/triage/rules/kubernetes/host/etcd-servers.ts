@@ -8,8 +8,7 @@ import { findRespondingMembers } from '../../../evidence/cluster/responding-memb
 import { findHostEtcd, listListenedUrls, mayLeadTo } from '../../../evidence/host/own-member.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../../evidence/kubernetes/names.js';
-import { reportUnknown, type Verdict } from '../../rule.js';
-import type { KubernetesVerdict } from '../finding.js';
+import { type KubernetesVerdict, reportUnknown, type Verdict } from '../../rule.js';
 
 export interface WrongEtcdServers extends Pick<Verdict, 'evidence' | 'next'> {
   /** Another port may belong to a proxy, but a peer port never serves an API server. */

@@ -3,16 +3,15 @@ import { endProgramCommand, restartKubeletCommand } from '../../../../etcd/distr
 import { message } from '../../../../messages/message.js';
 import { hostCommand, onThisHost } from '../../../../messages/typed-command.js';
 import type { KubeconfigEvidence, KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
-import type { BrokenKubeconfig } from '../../../evidence/kubernetes/host/kubeconfigs.js';
-import { listLockedOut } from '../../../evidence/kubernetes/host/kubeconfigs.js';
+import { type BrokenKubeconfig, listLockedOut } from '../../../evidence/kubernetes/host/kubeconfigs.js';
 import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
 import type { Advice } from '../../../result/finding.js';
 import type { Trait } from '../../../result/traits.js';
 import { buildStep, joinAdvice } from '../../advice.js';
+import type { KubernetesVerdict } from '../../rule.js';
 import { adviseFirewall } from '../../steps/firewall-advice.js';
 import { adviseOnMove } from '../../steps/move-obstacle.js';
 import { adviseName, isUnresolved } from '../endpoint.js';
-import type { KubernetesVerdict } from '../finding.js';
 
 export const accessCodes = ['api-server-address-unreachable', 'api-server-rejects-clients'] as const;
 

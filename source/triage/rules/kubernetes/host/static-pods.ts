@@ -16,10 +16,9 @@ import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
 import { describeManifestDoubt, mayAdviseMove } from '../../../evidence/start/start-doubt.js';
 import type { Advice } from '../../../result/finding.js';
 import type { Severity } from '../../../result/severity.js';
-import { defineRule, reportOk, type Verdict } from '../../rule.js';
+import { defineRule, type KubernetesVerdict, reportOk, type Verdict } from '../../rule.js';
 import { rewriteKubeconfig, rewriteManifest } from '../../steps/kubeadm-commands.js';
 import { isControllerDown } from '../controllers.js';
-import type { KubernetesVerdict } from '../finding.js';
 import { hasOtherApiServer } from './api-server.js';
 import { judgeCopies } from './manifest-copies.js';
 

@@ -10,18 +10,20 @@ import { formatNames } from '../../../evidence/kubernetes/names.js';
 import {
   configurationFields,
   controlPlane,
+  formatMinor,
+  formatVersion,
   type KubeadmRun,
   upgradedPrograms,
   type Version,
 } from '../../../evidence/kubernetes/upgrade/evidence.js';
-import { findPodFailure, type PodFailure } from '../../../evidence/kubernetes/upgrade/pod-failure.js';
 import {
   type Activity,
+  findPodFailure,
   findUpgrade,
   type Part,
+  type PodFailure,
   type Upgrade,
 } from '../../../evidence/kubernetes/upgrade/state.js';
-import { formatMinor, formatVersion } from '../../../evidence/kubernetes/upgrade/versions.js';
 import { type Advice, type Finding, listSteps } from '../../../result/finding.js';
 import { defineRule, type Verdict } from '../../rule.js';
 

@@ -8,7 +8,7 @@ import { HostReader } from '../../../../../host/host-reader.js';
 import { isRepeatedProbe, noteGap } from '../../../../../host/probe-budget.js';
 import type { KubeletRequests, KubernetesEvidence } from '../../../../evidence/kubernetes/evidence.js';
 import { findOwnNodeName } from '../../../../evidence/kubernetes/host-state.js';
-import { findServingRequest, listSettledNodes } from '../../../../evidence/kubernetes/settled-nodes.js';
+import { findServingRequest, listSettledNodes } from '../../../../evidence/kubernetes/node-lifecycle.js';
 import type { HostProbeOptions } from '../read-host.js';
 import { describeReply, openKubeconfig, type ReadPath } from '../request.js';
 

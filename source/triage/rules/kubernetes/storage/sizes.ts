@@ -1,20 +1,23 @@
+import { toBytes } from '../../../../base/bytes/byte-string.js';
 import { sumOf } from '../../../../base/collections.js';
-import { byteSize, formatNumber, percent } from '../../../../base/text/quantities.js';
-import { safeText } from '../../../../base/text/safe-text.js';
+import { byteSize, dayMs, formatCount, formatNumber, percent } from '../../../../base/text/quantities.js';
+import { keyText, safeText } from '../../../../base/text/safe-text.js';
 import { defaultQuotaBytes } from '../../../../etcd/distributions/installation.js';
 import {
   countChecked,
   isReadWhole,
   type KindStorage,
+  type LargeObject,
   sumCounts,
 } from '../../../../keyspace/storage/kind-storage.js';
 import { message } from '../../../../messages/message.js';
 import { onExamined } from '../../../../messages/typed-command.js';
 import { findRespondingMembers } from '../../../evidence/cluster/responding-members.js';
 import { measureQuotaUse } from '../../../evidence/cluster/storage.js';
+import { findClusterTime } from '../../../evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../../evidence/kubernetes/names.js';
-import { formatResource } from '../../../evidence/kubernetes/storage.js';
+import { formatResource, listLiveKinds } from '../../../evidence/kubernetes/storage.js';
 import { defineRule, reportOk, type Verdict } from '../../rule.js';
 import { isHostApiServerWaitingForLists } from '../host/api-server.js';
 
@@ -140,4 +143,62 @@ function describeWriters(kind: KindStorage): string {
       ? ''
       : `, in ${namespaces.length === 1 ? 'namespace' : 'namespaces'} ${formatNames(namespaces)},`;
   return `only ${formatNumber(checked)} were read, and the rest can have other writers and sizes. A sample of those read${place} was written by ${formatNames(named)}`;
+}
+
+export const largeObjectsRule = defineRule(
+  'large-objects',
+  'objects',
+  ['object-near-size-limit'],
+  judgeLargeObjects,
+);
+
+const mebibyte = 1_048_576;
+
+/** etcd's default of `--max-request-bytes`. */
+const requestLimit = 1.5 * mebibyte;
+
+/** The API server refuses more than 1 MiB of data in these kinds. */
+const dataKinds: readonly string[] = ['configmaps', 'secrets'];
+
+const findWarningBytes = (resource: string): number =>
+  dataKinds.includes(resource) ? 0.9 * mebibyte : 0.75 * requestLimit;
+
+const describeLargeObject = ({ key, bytes, writer }: LargeObject): string =>
+  `${keyText(toBytes(key))} (${byteSize(bytes)}${writer === '' ? '' : `, written by ${safeText(writer)}`})`;
+
+/** An object that was not written for this long is not growing. */
+const settledMs = 7 * dayMs;
+
+/** Warns of objects that may soon be too large to be written. */
+function judgeLargeObjects(evidence: KubernetesEvidence): readonly Verdict<'object-near-size-limit'>[] {
+  const objects = listLiveKinds(evidence.storage)
+    .flatMap(({ resource, largest }) => largest.map((object) => ({ ...object, resource })))
+    .toSorted((one, other) => other.bytes - one.bytes);
+  const near = objects.filter(({ resource, bytes }) => bytes >= findWarningBytes(resource));
+  const { judgedAtMs } = findClusterTime(evidence);
+  const changing = near.filter(
+    ({ isImmutable, writtenAtMs = judgedAtMs }) => !isImmutable && judgedAtMs - writtenAtMs < settledMs,
+  );
+  const large = changing.length > 0 ? changing : near;
+  const [first, second] = large;
+  if (first === undefined) {
+    return objects
+      .slice(0, 1)
+      .map(({ bytes }) => reportOk(`the largest object that was read is ${byteSize(bytes)}`));
+  }
+  const subject =
+    second === undefined
+      ? `${keyText(toBytes(first.key))} is`
+      : `${formatCount(large.length, 'object')} or more are`;
+  return [
+    {
+      code: 'object-near-size-limit',
+      severity: changing.length > 0 ? 'warning' : 'ok',
+      title: `${subject} near the request limit`,
+      why: `an object that grows beyond the limit cannot be updated: etcd refuses requests above ${byteSize(requestLimit)} by default, and the API server refuses more than ${byteSize(mebibyte)} of data in a ConfigMap or Secret. Each update also stores a full copy of the object`,
+      evidence: formatNames(large.map(describeLargeObject)),
+      next: `${changing.length > 0 ? '' : 'if it has to grow, '}change the program that writes the object so that it splits the data, or keeps it outside etcd. List the largest objects`,
+      commands: [onExamined('kube', 'storage')],
+    },
+  ];
 }
