@@ -3,6 +3,7 @@ import type { ClusterEvidence } from '../cluster/evidence.js';
 import { isQuorumLost } from '../cluster/quorum.js';
 import { findRespondingMembers, isSilent } from '../cluster/responding-members.js';
 import { hasAlarm } from '../cluster/storage.js';
+import { findClusterTime } from './cluster-time.js';
 import type { KubernetesEvidence } from './evidence.js';
 
 type EtcdOutage =
@@ -25,3 +26,7 @@ export const findEtcdOutage = cacheLast((etcd: ClusterEvidence): EtcdOutage | un
  */
 export const isEtcdOut = ({ etcd }: KubernetesEvidence): boolean =>
   etcd !== undefined && findEtcdOutage(etcd) !== undefined;
+
+/** True if the objects show only the past, because etcd is out or no lease is renewed. */
+export const isHalted = (evidence: KubernetesEvidence): boolean =>
+  isEtcdOut(evidence) || findClusterTime(evidence).halt !== undefined;

@@ -693,7 +693,7 @@ export interface ComponentUnit {
   readonly lastLogLine?: string | undefined;
 }
 
-export interface VolumeMount {
+interface VolumeMount {
   readonly name: string;
   readonly line: number | undefined;
 }

@@ -25,7 +25,7 @@ import { judgeEndpoint } from './endpoint.js';
 import { hostApiServerCodes, judgeFailingLists, judgeHostApiServer } from './host/api-server.js';
 import { compareEtcdServers, judgeOtherEtcds } from './host/etcd-servers.js';
 import { accessCodes, judgeAccess } from './host/kubeconfigs.js';
-import { findInManifest, judgeKubeletAccess, kubeletAccessCodes } from './kubelet-access.js';
+import { findInManifest, judgeKubeletAccess } from './kubelet-access.js';
 import { readinessTopic } from './reading.js';
 import { judgeThrottling } from './throttling.js';
 
@@ -40,7 +40,7 @@ const codes = [
   ...hostApiServerCodes,
   ...accessCodes,
   'api-server-denies-probes',
-  ...kubeletAccessCodes,
+  'api-server-cannot-reach-kubelet',
 ] as const;
 type Code = (typeof codes)[number];
 

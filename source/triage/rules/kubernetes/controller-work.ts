@@ -7,7 +7,7 @@ import type { PendingDeletion } from '../../../keyspace/storage/kind-storage.js'
 import { hostCommand } from '../../../messages/typed-command.js';
 import { findInnermostClause } from '../../evidence/facts.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
-import { isEtcdOut } from '../../evidence/kubernetes/etcd-outage.js';
+import { isHalted } from '../../evidence/kubernetes/etcd-outage.js';
 import {
   type KubernetesEvidence,
   type PendingWork,
@@ -108,7 +108,7 @@ function explainNoAddress(
 /** A program can renew its lease and still do no work, so this rule looks for objects that wait for it. */
 function judgeWork(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   const { work } = evidence;
-  if (work === undefined || isEtcdOut(evidence) || findClusterTime(evidence).halt !== undefined) {
+  if (work === undefined || isHalted(evidence)) {
     return [];
   }
   const verdicts = [

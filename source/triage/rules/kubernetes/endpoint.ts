@@ -204,11 +204,9 @@ function findRelevantBalancer(outage: Outage): Balancer | undefined {
 }
 
 function blameBalancer(endpoint: string, outage: Outage, evidence: KubernetesEvidence): Cause {
-  const [[culprit], relevant, steps] = [
-    listFaultyBalancers(outage),
-    findRelevantBalancer(outage),
-    listBalancerSteps(evidence),
-  ];
+  const [culprit] = listFaultyBalancers(outage);
+  const relevant = findRelevantBalancer(outage);
+  const steps = listBalancerSteps(evidence);
   const show =
     relevant === undefined
       ? []

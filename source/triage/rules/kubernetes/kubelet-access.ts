@@ -17,8 +17,7 @@ import type { Advice } from '../../result/finding.js';
 import { reportOk, type Verdict } from '../rule.js';
 import { showObjects } from '../steps/view-commands.js';
 
-export const kubeletAccessCodes = ['api-server-cannot-reach-kubelet'] as const;
-type KubeletAccessVerdict = Verdict<(typeof kubeletAccessCodes)[number]>;
+type KubeletAccessVerdict = Verdict<'api-server-cannot-reach-kubelet'>;
 
 export const findInManifest = (pattern: string, host: KubernetesEvidence['host']) =>
   (host?.staticPods ?? [])

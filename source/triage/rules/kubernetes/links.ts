@@ -1,7 +1,6 @@
 import { formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
-import { isEtcdOut } from '../../evidence/kubernetes/etcd-outage.js';
+import { isHalted } from '../../evidence/kubernetes/etcd-outage.js';
 import type { KubernetesEvidence, ReadObjects } from '../../evidence/kubernetes/evidence.js';
 import { isHostApiServerDown } from '../../evidence/kubernetes/host-state.js';
 import { serviceText } from '../../evidence/kubernetes/names.js';
@@ -198,7 +197,5 @@ function describeUnread(what: string, { read, total, undecoded = 0, problem }: R
 /** Without an API server, the objects show only the past. */
 function explainStale(evidence: KubernetesEvidence): Proof | undefined {
   const isDown = isHostApiServerDown(evidence) && !hasOtherApiServer(evidence);
-  return isDown || isEtcdOut(evidence) || findClusterTime(evidence).halt !== undefined
-    ? unchecked('no API server writes the objects')
-    : undefined;
+  return isDown || isHalted(evidence) ? unchecked('no API server writes the objects') : undefined;
 }

@@ -1,8 +1,7 @@
 /** Finds the links whose failure is seen to reach a problem of Kubernetes. Only their faults can have caused it. */
 
 import { findDownMember } from '../../evidence/host/down-member.js';
-import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
-import { isEtcdOut } from '../../evidence/kubernetes/etcd-outage.js';
+import { isHalted } from '../../evidence/kubernetes/etcd-outage.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { findOwnNodeName, isHostApiServerDown } from '../../evidence/kubernetes/host-state.js';
 import { thisHost } from '../../evidence/kubernetes/names.js';
@@ -36,8 +35,7 @@ function isCutOff(finding: Finding, evidence: KubernetesEvidence): boolean {
   const client =
     finding.subject === findOwnNodeName(evidence) ? 'kubelet' : (finding.program ?? finding.subject);
   return (
-    isEtcdOut(evidence) ||
-    findClusterTime(evidence).halt !== undefined ||
+    isHalted(evidence) ||
     (isOwnServerFailing && needsOwnServer) ||
     (finding.program === 'etcd' && etcd !== undefined && findDownMember(etcd) !== undefined) ||
     kubeconfigs.some(({ user, outcome }) => user === client && outcome !== 'works' && outcome !== 'not-tried')

@@ -10,7 +10,7 @@ import { quoteLine } from '../../../host/logs/quote.js';
 import { changeWithKubectl } from '../../../messages/kubectl.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
-import { isEtcdOut } from '../../evidence/kubernetes/etcd-outage.js';
+import { isHalted } from '../../evidence/kubernetes/etcd-outage.js';
 import type {
   BlockedGroup,
   KubernetesEvidence,
@@ -29,20 +29,14 @@ import { judgeWebhooks } from './webhooks.js';
 const code = 'workloads-blocked';
 type Blockage = Verdict<typeof code>;
 
-export const workloadsRule = defineRule(
-  'workloads',
-  'nodes',
-  [code],
-  (evidence: KubernetesEvidence): readonly Blockage[] => [
-    ...judgeRejectedPods(evidence, many),
-    ...judgeWorkloads(evidence),
-  ],
-  {
-    all: ['blames-no-file'],
-  },
-);
+export const workloadsRule = defineRule('workloads', 'nodes', [code], judgeWorkloads, {
+  all: ['blames-no-file'],
+});
 
-/** Any large cluster has a few workloads with the same mistake, so the share of all pods counts too. */
+/**
+ * The number of workloads, and the share of all pods, from which a cause concerns the cluster. Any large cluster has a
+ * few workloads with the same mistake, so the share counts too.
+ */
 const many = { workloads: 3, share: 0.25 } as const;
 /** The pods of a drain that works have another node within seconds. */
 const cordonGraceMs = minuteMs;
@@ -52,9 +46,13 @@ const flood = { pods: 50, recent: 10 } as const;
 const blockage = { code, severity: 'warning' } as const;
 
 function judgeWorkloads(evidence: KubernetesEvidence): readonly Blockage[] {
-  const { judgedAtMs, halt } = findClusterTime(evidence);
+  return isHalted(evidence) ? [] : [...judgeRejectedPods(evidence), ...judgeBlockedPods(evidence)];
+}
+
+function judgeBlockedPods(evidence: KubernetesEvidence): readonly Blockage[] {
+  const { judgedAtMs } = findClusterTime(evidence);
   const groups = evidence.podTally?.items ?? [];
-  if (groups.length === 0 || halt !== undefined || isEtcdOut(evidence)) {
+  if (groups.length === 0) {
     return [];
   }
   const failed = groups.filter(({ first }) => first.stage === 'failed');
@@ -173,15 +171,11 @@ const countMissing = (workloads: readonly WorkloadEvidence[]): number =>
  * Reports a policy or webhook that rejects the pods of many workloads. No pod shows that, because none is created.
  * A new policy leaves running pods alone, so it blocks only a small share of a large cluster at first. It counts anyway
  * if it has recently begun to block several namespaces.
- * @param many the number of workloads, and the share of all pods, from which a cause concerns the cluster
  */
-function judgeRejectedPods(
-  evidence: KubernetesEvidence,
-  many: { readonly workloads: number; readonly share: number },
-): readonly Verdict<'workloads-blocked'>[] {
+function judgeRejectedPods(evidence: KubernetesEvidence): readonly Blockage[] {
   const { rejected = [], wanted = 0, total = 0, read = 0 } = evidence.podTally ?? {};
-  const { judgedAtMs, halt } = findClusterTime(evidence);
-  if (rejected.length === 0 || halt !== undefined || isEtcdOut(evidence)) {
+  const { judgedAtMs } = findClusterTime(evidence);
+  if (rejected.length === 0) {
     return [];
   }
   const hasDeadWebhook = judgeWebhooks(evidence).some(({ severity }) => isProblem(severity));
@@ -202,11 +196,10 @@ function judgeRejectedPods(
   return listGroups(overdue, identifyCause).filter(isWidespread).map(reportRejected);
 }
 
-function reportRejected(group: Group<WorkloadEvidence>): Verdict<'workloads-blocked'> {
+function reportRejected(group: Group<WorkloadEvidence>): Blockage {
   const names = formatNames(group.map(({ namespace, name }) => safeText(`${namespace}/${name}`)));
   return {
-    code: 'workloads-blocked',
-    severity: 'warning',
+    ...blockage,
     subject: names,
     title: `the API server rejects the pods of ${formatCount(group.length, 'workload')}`,
     why: 'these workloads cannot start, scale up or replace a pod, all for one cause',

@@ -11,8 +11,7 @@ import {
 } from '../host-state.js';
 import { hasBeenReady } from '../node-lifecycle.js';
 import { listUnstartedPods } from '../overdue-work.js';
-import type { BrokenKubeconfig } from './kubeconfigs.js';
-import { listBrokenKubeconfigs, listLockedOut } from './kubeconfigs.js';
+import { type BrokenKubeconfig, listBrokenKubeconfigs, listLockedOut } from './kubeconfigs.js';
 
 /** A kubelet that reaches the API server, and does not do its work. */
 type KubeletStall =

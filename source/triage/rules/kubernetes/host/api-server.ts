@@ -5,9 +5,8 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import { isPlain, isReadWhole } from '../../../../keyspace/storage/kind-storage.js';
 import { hostCommand, onExamined, type TypedCommand } from '../../../../messages/typed-command.js';
 import { type Fact, quoteOwnLog } from '../../../evidence/facts.js';
-import { findClusterTime } from '../../../evidence/kubernetes/cluster-time.js';
 import { findOutage } from '../../../evidence/kubernetes/endpoint/state.js';
-import { isEtcdOut } from '../../../evidence/kubernetes/etcd-outage.js';
+import { isEtcdOut, isHalted } from '../../../evidence/kubernetes/etcd-outage.js';
 import type {
   ComponentUnit,
   HostApiServer,
@@ -147,7 +146,7 @@ export function hasOtherApiServer(evidence: KubernetesEvidence): boolean {
   const isCutOff =
     findOutage(evidence) === undefined &&
     evidence.kubeconfigs?.some(({ user, outcome }) => user === 'admin' && outcome === 'unreachable');
-  return hasOther && !isCutOff && findClusterTime(evidence).halt === undefined && !isEtcdOut(evidence);
+  return hasOther && !isCutOff && !isHalted(evidence);
 }
 
 /** True when the only API server runs but is not ready, and slow or failing lists are the only known cause. */
