@@ -7,7 +7,6 @@ import type { CaretPlaced } from '../components/text-field.js';
 import type { Intent, PaneId, ReaderPageId } from '../state/intent.js';
 import { endsPermission, type SessionEvent, type SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
-import { type CopyEvent, type CopyState, reduceCopy } from './copy.js';
 import type { OpenHelp } from './help.js';
 import { type LeavingEvent, type LeavingState, reduceLeaving } from './leaving.js';
 import { createConnectionNotice, type Notice, withNotice } from './notices.js';
@@ -39,7 +38,7 @@ export interface DialogScroll {
   readonly seen: number;
 }
 
-export interface UiState extends CommandState, CopyState, LeavingState, SettingsState {
+export interface UiState extends CommandState, LeavingState, SettingsState {
   readonly facts: SessionFacts | undefined;
   /** The terminal's size in cells. */
   readonly columns: number;
@@ -79,6 +78,8 @@ export interface UiState extends CommandState, CopyState, LeavingState, Settings
   readonly keyAdvice: Notice | undefined;
   /** The latest notices, oldest first. */
   readonly notices: readonly Notice[];
+  /** The text for the clipboard, and the number of copies so far, which lets the same text be copied twice. */
+  readonly copied: { readonly text: string; readonly number: number } | undefined;
   /** Number of requests to redraw the whole screen. */
   readonly redraws: number;
   /** Number of requests to suspend the inspector and return to the shell. */
@@ -90,8 +91,8 @@ export type UiEvent =
   | PaletteEvent
   | CaretPlaced
   | LeavingEvent
-  | CopyEvent
   | SettingsEvent
+  | { readonly type: 'copy'; readonly text: string }
   /** Passes on the requests of an action that belongs to no pane. */
   | { readonly type: 'intents-sent'; readonly intents: readonly Intent[] }
   /** The user went back (-1) or forward (1) from a place. */
@@ -344,7 +345,7 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
     case 'settings-kept':
       return { ...state, ...reduceSettings(state, event) };
     case 'copy':
-      return { ...state, ...reduceCopy(state, event) };
+      return { ...state, copied: { text: event.text, number: (state.copied?.number ?? 0) + 1 } };
     case 'suspend':
       return { ...state, suspensions: state.suspensions + 1 };
     case 'redraw':

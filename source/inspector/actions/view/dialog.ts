@@ -22,11 +22,9 @@ import {
   openDetails,
   reveal,
 } from './bindings.js';
-import { nextRows } from './command-rows.js';
-import { detailsView } from './details.js';
 import { loadView, memberView, reportFileView, snapshotView, targetView } from './fields.js';
 import { keysFormView } from './keys-form.js';
-import { detailRows, hasMasks, planRows, problemRows } from './plan.js';
+import { detailRows, detailsView, hasMasks, nextRows, planRows, problemRows } from './plan.js';
 import { recoveryView } from './recovery.js';
 import { repairedView, repairingView } from './repair.js';
 import { endedView, recheckingView, runningView } from './run.js';
@@ -57,12 +55,7 @@ export function dialogView(
     case 'report-file':
       return reportFileView(dialog, columns);
     case 'report-writing':
-      return {
-        title: [span('Report')],
-        tone: 'plain',
-        lines: [[span('Counting keys, reading what happened in the last hour…')]],
-        bindings: [cancel],
-      };
+      return planningView('Report', 'Counting keys, reading what happened in the last hour…');
     case 'report-written':
       return reportWrittenView(dialog.texts, columns);
     case 'recovery':
@@ -118,13 +111,11 @@ function reportWrittenView(texts: readonly string[], width: number): ActionsDial
   };
 }
 
+type Refusal = Extract<ActionsDialog, { kind: 'refused' | 'outdated' }> & { readonly command?: string };
+
 function refusedView(
   title: string,
-  {
-    reason,
-    isNeedless,
-    command,
-  }: Extract<ActionsDialog, { kind: 'refused' | 'outdated' }> & { readonly command?: string },
+  { reason, isNeedless, command }: Refusal,
   flags: CommandFlags,
   width: number,
 ): ActionsDialogView {

@@ -13,11 +13,14 @@ import { wrapCommand } from '../../../base/text/wrap-command.js';
 import type { CommandFlags } from '../../../messages/command-flags.js';
 import { commandText } from '../../../messages/command-text.js';
 import { message, type Text } from '../../../messages/message.js';
+import { isComment, renderScript, type Script } from '../../../messages/script.js';
 import { doubtSign } from '../../../triage/result/repair-advice.js';
+import type { DialogModel } from '../../components/pane-model.js';
 import { diffRows, findDiffTone, messageRows, paragraph } from '../../components/plan-rows.js';
 import { deletesOneRow, type KeysRequest } from '../keys-form.js';
 import { findUndoable } from '../session-log.js';
-import { detailsKey } from './bindings.js';
+import type { ActionsEvent, ActionsState } from '../state.js';
+import { closeDetails, detailsKey } from './bindings.js';
 
 /** A plan, with the request of the form that it comes from. */
 interface RequestedPlan {
@@ -162,3 +165,30 @@ export function detailRows({ plan }: RequestedPlan, flags: CommandFlags, width: 
     headRows('Same as', plan.action === 'put' ? markValues(toRows(sameAs)) : toRows(sameAs)),
   ]);
 }
+
+/** The details take the place of their dialog and have no prompt, so a plan is confirmed only while it is shown. */
+export const detailsView = (
+  title: string,
+  lines: readonly Row[],
+): DialogModel<ActionsState, ActionsEvent> => ({
+  title: [span('Details', 'plain', true), span(` ─ ${title}`, 'dim')],
+  tone: 'plain',
+  lines,
+  bindings: [closeDetails],
+});
+
+/** Draws commands as they are typed. Comments are dimmed. */
+export const commandRows = (lines: Script, flags: CommandFlags, width: number): readonly Row[] =>
+  lines.flatMap((line) => {
+    const tone = isComment(line) ? 'dim' : 'accent';
+    return renderScript([line], flags)
+      .flatMap((text) => wrapCommand(text, width))
+      .map((part) => [span(part, tone)]);
+  });
+
+/** Draws the lines to type after a plan, or in its place, and a blank row below them. */
+export const nextRows = (
+  { next = [] }: MaintenancePlan,
+  flags: CommandFlags,
+  width: number,
+): readonly Row[] => (next.length === 0 ? [] : [...commandRows(next, flags, width), []]);

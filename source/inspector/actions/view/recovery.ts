@@ -7,7 +7,7 @@ import { messageRows, paragraph } from '../../components/plan-rows.js';
 import type { ActionsDialog } from '../dialog.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { close, copy } from './bindings.js';
-import { commandRows } from './command-rows.js';
+import { commandRows } from './plan.js';
 
 /** Draws the guide for a lost quorum. A sign marks the steps that were copied. */
 export function recoveryView(

@@ -27,10 +27,8 @@ import { classifyOutcome, findUndoable } from '../session-log.js';
 import { correctCurrentKeys, type SpaceState } from '../space-state.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { close, copy, createLeaveBinding, openDetails, undoResult } from './bindings.js';
-import { commandRows, nextRows } from './command-rows.js';
-import { detailsView } from './details.js';
 import { loadRows } from './load.js';
-import { describeUndo, undoCommandRows } from './plan.js';
+import { commandRows, describeUndo, detailsView, nextRows, undoCommandRows } from './plan.js';
 import { spaceBarRows } from './space-bars.js';
 
 type RunView = DialogModel<ActionsState, ActionsEvent>;
