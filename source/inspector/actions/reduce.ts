@@ -149,25 +149,14 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
   }
 };
 
-function beginSession(
-  state: ActionsState,
-  {
-    contextName,
-    writable,
-    forbidsWrites = false,
-    commandFlags,
-    file,
-    source,
-    endpoints,
-    ownCluster,
-  }: SessionFacts,
-): ActionsStep {
+function beginSession(state: ActionsState, facts: SessionFacts): ActionsStep {
+  const { contextName, writable, forbidsWrites = false, commandFlags, file, source, endpoints } = facts;
   return step({
     ...state,
     contextName,
     isWritable: writable,
     forbidsWrites,
-    canGrow: ownCluster?.canGrow === true,
+    canGrow: facts.ownCluster?.canGrow === true,
     isFile: file !== undefined,
     commandFlags: commandFlags ?? noCommandFlags,
     connection: { source, endpoints },

@@ -3,7 +3,7 @@
 import { cellWidth } from '../../base/text/cells.js';
 import { clampIndex } from '../../base/text/list-window.js';
 import type { Row } from '../../base/text/row.js';
-import { cutRow, span } from '../../base/text/rows.js';
+import { cutRow, rowText, span } from '../../base/text/rows.js';
 import { markValue } from '../../base/text/value-spans.js';
 
 export interface ListCursor<Item> {
@@ -72,11 +72,7 @@ const marks = { gone: '  ✖ gone', unlisted: '  ○ no longer listed', unread: 
 export type Absence = keyof typeof marks;
 
 export function markGone(row: Row, width: number, absence: Absence = 'gone'): Row {
-  const text = row
-    .map((part) => part.text)
-    .join('')
-    .trimEnd();
-  const dimmed = span(text, 'dim');
+  const dimmed = span(rowText(row).trimEnd(), 'dim');
   return [
     ...cutRow(
       [row.some(({ isValue }) => isValue) ? markValue(dimmed) : dimmed],

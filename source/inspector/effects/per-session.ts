@@ -6,12 +6,8 @@ export function perSession<Shared extends object>(
 ): (services: Services) => Shared {
   const made = new WeakMap<Services, Shared>();
   return (services) => {
-    const existing = made.get(services);
-    if (existing !== undefined) {
-      return existing;
-    }
-    const fresh = create(services);
-    made.set(services, fresh);
-    return fresh;
+    const shared = made.get(services) ?? create(services);
+    made.set(services, shared);
+    return shared;
   };
 }

@@ -9,17 +9,13 @@ import type { CommandFlags } from '../../messages/command-flags.js';
 import type { ReadHost } from '../../triage/probe.js';
 import type { Switching } from '../contexts/effects/clusters.js';
 
-/** The outside world for effects: client, terminal, environment, clock. */
-export interface Services extends Fetching {
+/** The connection to a cluster, and what this host has of that cluster. */
+export interface ClusterAccess {
+  /** Flags that suggested commands need to reach this cluster; none when left out. */
   readonly commandFlags?: CommandFlags | undefined;
   readonly client: EtcdClient;
   /** The login of the connection, which a repair needs for its own connections. */
   readonly user?: UserCredentials | undefined;
-  readonly runRepair?: RunRepair | undefined;
-  /** Aborted when the session ends. After that, no effect may dispatch events. */
-  readonly signal: AbortSignal;
-  /** Access to other clusters; undefined if there are none. */
-  readonly switching?: Switching | undefined;
   /** Reads the etcd files of this host. */
   readonly readHost?: ReadHost | undefined;
   /** The `--etcd-prefix` of this host's API server, such as `/k8s/`, if it has one. */
@@ -32,6 +28,15 @@ export interface Services extends Fetching {
   readonly openHistory?: OpenHistory | undefined;
   /** Control over the members; undefined unless this program has started them. */
   readonly ownMembers?: OwnMembers | undefined;
+}
+
+/** The outside world for effects: client, terminal, environment, clock. */
+export interface Services extends ClusterAccess, Fetching {
+  readonly runRepair?: RunRepair | undefined;
+  /** Aborted when the session ends. After that, no effect may dispatch events. */
+  readonly signal: AbortSignal;
+  /** Access to other clusters; undefined if there are none. */
+  readonly switching?: Switching | undefined;
   /** The runner accepts a plan that changes the cluster only if this is true. */
   readonly isWritable?: boolean;
   /** Sets `isWritable` until `revokeChanges`, unless changes are forbidden. */

@@ -6,7 +6,7 @@ import { readEventTimes } from '../../kubernetes/objects/tables/events.js';
 import type { ObjectTable } from '../../kubernetes/objects/tables/table.js';
 import type { RowFilter } from './query.js';
 import { createFilter, type ObjectRow } from './row.js';
-import { mergeSorted } from './rows.js';
+import { compareKeys, mergeSorted } from './rows.js';
 
 export interface Arrangement extends RowFilter {
   /** Undefined: by namespace and name, as they are stored. */
@@ -50,8 +50,6 @@ function compareSortKeys(one: SortKey, other: SortKey): number {
 }
 
 type Compare = (one: ObjectRow, other: ObjectRow) => number;
-
-const compareKeys: Compare = (one, other) => (one.key < other.key ? -1 : one.key > other.key ? 1 : 0);
 
 /** The exact times behind the columns of ages: a cell such as `12m` would leave a minute of events unsorted. */
 const timeReaders: ReadonlyMap<string | undefined, (object: KubeMap) => string> = new Map([

@@ -387,11 +387,10 @@ export const reduceObjects: Reduce<ObjectsState, ObjectsEvent, ObjectsEffect> = 
     case 'session-started':
       return step({ ...state, isFile: event.facts.file !== undefined });
     case 'file-changed':
+    case 'history-reset':
       return step(state);
     case 'second-passed':
       return step(judgeRows(state, event.nowMs));
-    case 'history-reset':
-      return step(state);
     case 'connection-changed':
       return event.state.kind === 'ready' && state.open?.reading.kind === 'failed'
         ? reopen(state)
@@ -478,38 +477,25 @@ export const reduceObjects: Reduce<ObjectsState, ObjectsEvent, ObjectsEffect> = 
   }
 };
 
-type OpenEvent = Exclude<
-  ObjectsEvent,
-  EventOf<
-    | 'session-started'
-    | 'history-reset'
-    | 'file-changed'
-    | 'second-passed'
-    | 'connection-changed'
-    | 'moment-chosen'
-    | 'moment-incomplete'
-    | 'objects-wanted'
-    | 'kind-entered'
-    | 'table-wanted'
-    | 'show-objects'
-    | 'objects-opened'
-    | 'objects-refused'
-    | 'kinds-wanted'
-    | 'kinds-read'
-    | 'objects-resized'
-    | 'table-left'
-    | 'pod-logs-wanted'
-    | 'host-log-wanted'
-    | 'description-wanted'
-    | 'object-described'
-    | 'logs-read'
-    | 'logs-held'
-    | 'logs-toggled'
-    | 'page-failed'
-    | 'page-left'
-    | 'opening-cancelled'
-  >
->;
+type OpenEvent =
+  | LookEvent
+  | EventOf<
+      | 'objects-read'
+      | 'objects-changed'
+      | 'objects-counted'
+      | 'objects-judged'
+      | 'objects-followed'
+      | 'objects-failed'
+      | 'row-moved'
+      | 'objects-focused'
+      | 'object-entered'
+      | 'restore-wanted'
+      | 'related-wanted'
+      | 'namespace-toggled'
+      | 'objects-reloaded'
+      | 'rest-wanted'
+      | 'more-wanted'
+    >;
 
 function reduceOpen(state: ObjectsState, open: OpenTable, event: OpenEvent): ObjectsStep {
   switch (event.type) {

@@ -22,7 +22,7 @@ export function judgeObject(
   return { isHealthy, mayTurn: table.isHealthy(object, nowMs + muchLaterMs) !== isHealthy };
 }
 
-const compareKeys = (one: ObjectRow, other: ObjectRow): number =>
+export const compareKeys = (one: ObjectRow, other: ObjectRow): number =>
   one.key < other.key ? -1 : one.key > other.key ? 1 : 0;
 
 /** Merges two sorted lists. */

@@ -63,16 +63,12 @@ export interface OpenTable {
 }
 
 /** A table that the user left, to go back to. */
-export interface Visit {
-  readonly query: ObjectsQuery;
-  readonly cursor: ByteString | undefined;
-  readonly arrangement: Arrangement;
-  readonly columnsSkipped: number;
+export interface Visit extends Pick<OpenTable, 'query' | 'cursor' | 'arrangement' | 'columnsSkipped'> {
   /** True if the next table was opened from a row of this table. */
   readonly isOpener?: boolean;
 }
 
-interface DescribedObject {
+export interface DescribedObject {
   readonly root: ByteString;
   /** Undefined for a custom resource whose definition must be read first. */
   readonly kind: ObjectKind | undefined;

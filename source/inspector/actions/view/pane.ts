@@ -24,20 +24,15 @@ const fileReason = message`A file cannot be changed, so it has no actions. To ru
 const explainSqlStore = ({ name }: SqlStoreEvidence): Text =>
   message`etcdscope only reads ${name}, so there are no actions. Change objects with kubectl; for a support report, run ${onExamined('triage', '--report', 'FILE')}`;
 
-function explainDisabled({
-  isPast,
-  isFile,
-  cursor,
-  evidence,
-  commandFlags,
-}: ActionsState): ShortcutRefusal | undefined {
+function explainDisabled(state: ActionsState): ShortcutRefusal | undefined {
+  const { isFile, cursor, evidence, commandFlags } = state;
   if (isFile) {
     return renderText(fileReason, commandFlags);
   }
   if (evidence?.sqlStore !== undefined) {
     return renderText(explainSqlStore(evidence.sqlStore), commandFlags);
   }
-  return actionItems[cursor]?.isChange === false ? undefined : explainNoPlan({ isFile, isPast });
+  return actionItems[cursor]?.isChange === false ? undefined : explainNoPlan(state);
 }
 
 function explainNoUndo(state: ActionsState): ShortcutRefusal | undefined {

@@ -1,4 +1,4 @@
-import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-string.js';
+import { fromBytes, toBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import type { Moment } from '../../../keyspace/history/moment.js';
@@ -28,12 +28,10 @@ import { changeFeed } from '../../effects/change-feed.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
 import { createSleep } from '../../effects/sleep.js';
-import { type ObjectsEvent, shownTimeMs } from '../state.js';
+import { type DescribedObject, type ObjectsEvent, shownTimeMs } from '../state.js';
 
-export interface DescribedKey {
-  readonly root: ByteString;
+interface DescribedKey extends DescribedObject {
   readonly kind: ObjectKind;
-  readonly key: ByteString;
   readonly moment: Moment | undefined;
 }
 

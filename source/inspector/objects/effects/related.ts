@@ -14,18 +14,15 @@ import { EtcdObjects, keysOf, placeOf } from '../../../kubernetes/objects/etcd-o
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
-import { findPodsTest, type ObjectsQuery, type Relation } from '../query.js';
+import { findPodsTest, type ObjectsQuery, type QueryTarget } from '../query.js';
 
 export interface FoundTable {
   readonly query: ObjectsQuery;
   readonly selected: ByteString | undefined;
 }
 
-export interface RelatedSearch {
+interface RelatedSearch extends Extract<QueryTarget, { by: 'relation' }> {
   readonly root: ByteString;
-  readonly relation: Relation;
-  readonly kind: ObjectKind;
-  readonly key: ByteString;
   readonly revision: number | undefined;
   readonly signal: AbortSignal;
   /** Reads the custom kinds, if they are needed. */

@@ -8,18 +8,12 @@ import { domainEvent } from '../../reduce.js';
 import { type Selection, type SubjectAction, send } from './action.js';
 
 /** On a member's host, `R` also works on the other rows of a diagnosis, because a repair chooses its finding itself. */
-export const isOfDiagnosis = ({
-  app: {
-    triage: { evidence },
-  },
-  pane,
-  subject,
-}: Selection): boolean =>
+export const isOfDiagnosis = ({ app: { triage }, pane, subject }: Selection): boolean =>
   subject.finding !== undefined ||
   ((pane === 'triage' || pane === 'overview') &&
     subject.member === undefined &&
-    evidence !== undefined &&
-    canRepairHost(evidence));
+    triage.evidence !== undefined &&
+    canRepairHost(triage.evidence));
 
 const findRepair = ({ app, subject }: Selection) => chooseRepair(selectContext(app.triage), subject.finding);
 

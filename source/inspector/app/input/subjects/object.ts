@@ -1,35 +1,22 @@
 import { type ByteString, toBytes } from '../../../../base/bytes/byte-string.js';
 import { isObjectPlace, registryKey } from '../../../../kubernetes/codec/registry-key.js';
 import { builtInKinds } from '../../../../kubernetes/objects/built-in-kinds.js';
-import type { ObjectKind } from '../../../../kubernetes/objects/kind.js';
 import { advise } from '../../../keymap/refusal.js';
 import { hasPods, offerFormat } from '../../../objects/query.js';
+import type { DescribedObject } from '../../../objects/state.js';
 import type { Intent } from '../../../state/intent.js';
 import { type AppEvent, domainEvent } from '../../reduce.js';
 import { type Selection, type SubjectAction, send } from './action.js';
 
-interface SelectedObject {
-  readonly key: ByteString;
-  readonly root: ByteString;
-  /** Undefined for a custom resource whose definition must be read first. */
-  readonly kind: ObjectKind | undefined;
-}
-
-function findRoot(
-  {
-    app: {
-      triage: { kubernetes },
-    },
-  }: Selection,
-  key: ByteString,
-): ByteString | undefined {
+function findRoot({ app }: Selection, key: ByteString): ByteString | undefined {
+  const { kubernetes } = app.triage;
   if (kubernetes.kind === 'judged' && kubernetes.root !== undefined && isObjectPlace(kubernetes.root, key)) {
     return kubernetes.root;
   }
   return kubernetes.kind === 'absent' ? undefined : registryKey(key)?.root;
 }
 
-export function findObject(selection: Selection): SelectedObject | undefined {
+export function findObject(selection: Selection): DescribedObject | undefined {
   const { key, root = key && findRoot(selection, key), kind } = selection.subject;
   if (key === undefined || root === undefined) {
     return undefined;
