@@ -6,7 +6,7 @@ import { SkinContext } from '../components/skin-context.js';
 import { batchUpdates, StoreContext, useAppState } from '../components/use-app-state.js';
 import { type Input, parseInput, parsePaste } from './input/input.js';
 import { handleKey, isTyping, separateEscape } from './input/keyboard.js';
-import type { AppEvent } from './reduce.js';
+import { createNotice } from './reduce.js';
 import type { Runtime } from './runtime.js';
 import { Screen } from './screen/screen.js';
 import { spokenLines } from './screen/screen-reader.js';
@@ -21,14 +21,7 @@ export interface AppProps {
   readonly onSuspender: (suspend: SuspendTerminal) => void;
 }
 
-const pasteIgnored: AppEvent = {
-  to: 'ui',
-  event: {
-    type: 'notify',
-    tone: 'warning',
-    text: 'Paste ignored: no input field is open. Press / or : first.',
-  },
-};
+const pasteIgnored = createNotice('warning', 'Paste ignored: no input field is open. Press / or : first.');
 
 function dispatchInput(runtime: Runtime, { presses, isPaste }: Input): void {
   if (!runtime.getState().ui.hasInput) {

@@ -4,72 +4,34 @@ import { toBytes } from '../../base/bytes/byte-string.js';
 import { InvariantError } from '../../base/errors/invariant-error.js';
 import type { SeenWrite } from '../../etcd/client/continuity/seen-history.js';
 import { reduceAccess } from '../access/reduce.js';
-import { type AccessEffect, type AccessEvent, type AccessState, initialAccess } from '../access/state.js';
+import { type AccessState, initialAccess } from '../access/state.js';
 import { carryLog } from '../actions/earlier-changes.js';
 import { reduceActions } from '../actions/reduce.js';
-import {
-  type ActionsEffect,
-  type ActionsEvent,
-  type ActionsState,
-  initialActions,
-} from '../actions/state.js';
+import { type ActionsState, initialActions } from '../actions/state.js';
 import { type CaretPlaced, isCaretPlaced } from '../components/text-field.js';
 import { reduceContexts } from '../contexts/reduce.js';
-import {
-  type ContextsEffect,
-  type ContextsEvent,
-  type ContextsState,
-  initialContexts,
-} from '../contexts/state.js';
-import { initialKeys, type KeysEffect, type KeysEvent, type KeysState, reduceKeys } from '../keys/reduce.js';
-import {
-  initialMembers,
-  type MembersEffect,
-  type MembersEvent,
-  type MembersState,
-  reduceMembers,
-} from '../members/reduce.js';
+import { type ContextsState, initialContexts } from '../contexts/state.js';
+import { initialKeys, type KeysState, reduceKeys } from '../keys/reduce.js';
+import { initialMembers, type MembersState, reduceMembers } from '../members/reduce.js';
 import { reduceObjects } from '../objects/reduce.js';
-import {
-  initialObjects,
-  type ObjectsEffect,
-  type ObjectsEvent,
-  type ObjectsState,
-} from '../objects/state.js';
+import { initialObjects, type ObjectsState } from '../objects/state.js';
 import { sumCurrentKeys } from '../overview/current-keys.js';
 import { reduceOverview } from '../overview/reduce.js';
-import {
-  initialOverview,
-  type OverviewEffect,
-  type OverviewEvent,
-  type OverviewState,
-} from '../overview/state.js';
+import { initialOverview, type OverviewState } from '../overview/state.js';
 import { type Intent, paneIds } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import { allCurrent, type Staleness } from '../state/staleness.js';
 import { type Reduce, type Step, step } from '../state/step.js';
-import { initialTime, reduceTime, type TimeEffect, type TimeEvent, type TimeState } from '../time/reduce.js';
-import {
-  initialTriage,
-  reduceTriage,
-  type TriageEffect,
-  type TriageEvent,
-  type TriageState,
-} from '../triage/reduce.js';
+import { initialTime, reduceTime, type TimeState } from '../time/reduce.js';
+import { initialTriage, reduceTriage, type TriageState } from '../triage/reduce.js';
 import { placeOf, recordJump } from '../ui/places.js';
 import { isPreviewVisible } from '../ui/preview.js';
 import { initialUi, reduceUi, resetUi, type UiEvent, type UiState } from '../ui/reduce.js';
-import {
-  initialUndelete,
-  reduceUndelete,
-  type UndeleteEffect,
-  type UndeleteEvent,
-  type UndeleteState,
-} from '../undelete/reduce.js';
+import { initialUndelete, reduceUndelete, type UndeleteState } from '../undelete/reduce.js';
 import { reduceValue } from '../value/reduce.js';
-import { initialValue, type ValueEffect, type ValueEvent, type ValueState } from '../value/state.js';
+import { initialValue, type ValueState } from '../value/state.js';
 import { reduceWatch } from '../watch/reduce.js';
-import { initialWatch, type WatchEffect, type WatchEvent, type WatchState } from '../watch/state.js';
+import { initialWatch, type WatchState } from '../watch/state.js';
 import { findStaleness } from './find-staleness.js';
 
 /** The state of each domain. Panes have their id as the name. */
@@ -88,35 +50,26 @@ export interface DomainStates {
   readonly undelete: UndeleteState;
 }
 
-export interface DomainEvents {
-  readonly overview: OverviewEvent;
-  readonly keys: KeysEvent;
-  readonly value: ValueEvent;
-  readonly watch: WatchEvent;
-  readonly members: MembersEvent;
-  readonly triage: TriageEvent;
-  readonly actions: ActionsEvent;
-  readonly objects: ObjectsEvent;
-  readonly time: TimeEvent;
-  readonly access: AccessEvent;
-  readonly contexts: ContextsEvent;
-  readonly undelete: UndeleteEvent;
-}
+const reducers = {
+  overview: reduceOverview,
+  keys: reduceKeys,
+  value: reduceValue,
+  watch: reduceWatch,
+  members: reduceMembers,
+  triage: reduceTriage,
+  actions: reduceActions,
+  objects: reduceObjects,
+  time: reduceTime,
+  access: reduceAccess,
+  contexts: reduceContexts,
+  undelete: reduceUndelete,
+};
 
-export interface DomainEffects {
-  readonly overview: OverviewEffect;
-  readonly keys: KeysEffect;
-  readonly value: ValueEffect;
-  readonly watch: WatchEffect;
-  readonly members: MembersEffect;
-  readonly triage: TriageEffect;
-  readonly actions: ActionsEffect;
-  readonly objects: ObjectsEffect;
-  readonly time: TimeEffect;
-  readonly access: AccessEffect;
-  readonly contexts: ContextsEffect;
-  readonly undelete: UndeleteEffect;
-}
+export type DomainEvents = { readonly [Id in DomainId]: Parameters<(typeof reducers)[Id]>[1] };
+
+export type DomainEffects = {
+  readonly [Id in DomainId]: ReturnType<(typeof reducers)[Id]>['effects'][number];
+};
 
 export type DomainId = keyof DomainStates;
 
@@ -147,6 +100,11 @@ export function domainEvent<Id extends DomainId>(to: Id, event: DomainEvents[Id]
   return { to, event } as AppEvent;
 }
 
+export const createNotice = (tone: 'ok' | 'warning', text: string): AppEvent => ({
+  to: 'ui',
+  event: { type: 'notify', tone, text },
+});
+
 /** Addresses the events of a text field: its cursor belongs to the UI. */
 export const fieldEvents = <Event extends object>(
   events: readonly (Event | CaretPlaced)[],
@@ -159,21 +117,6 @@ function domainEffect<Id extends DomainId>(from: Id, effect: DomainEffects[Id]):
 }
 
 type Reducers = { readonly [Id in DomainId]: Reduce<DomainStates[Id], DomainEvents[Id], DomainEffects[Id]> };
-
-const reducers: Reducers = {
-  overview: reduceOverview,
-  keys: reduceKeys,
-  value: reduceValue,
-  watch: reduceWatch,
-  members: reduceMembers,
-  triage: reduceTriage,
-  actions: reduceActions,
-  objects: reduceObjects,
-  time: reduceTime,
-  access: reduceAccess,
-  contexts: reduceContexts,
-  undelete: reduceUndelete,
-};
 
 export const initialApp: AppState = {
   overview: initialOverview,
@@ -208,8 +151,6 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
     case 'copy':
     case 'reader-opened':
       return [{ to: 'ui', event: intent }];
-    case 'show-key':
-      return [{ to: 'value', event: intent }];
     case 'write-ended':
       return [
         { to: 'value', event: intent },
@@ -226,11 +167,10 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
         { to: 'actions', event: intent },
         { to: 'value', event: intent },
       ];
+    case 'show-key':
     case 'write-left':
     case 'access-regained':
       return [{ to: 'value', event: intent }];
-    case 'marks-cleared':
-      return [{ to: 'keys', event: intent }];
     case 'change-keys':
     case 'confirm-plan':
     case 'change-member':
@@ -241,6 +181,7 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
     case 'undelete-wanted':
     case 'incident-wanted':
       return [{ to: 'undelete', event: intent }];
+    case 'marks-cleared':
     case 'reveal-key':
     case 'row-wanted':
     case 'usage-wanted':
@@ -386,7 +327,8 @@ function reportSpace({ ui, overview, actions: { space, dialog } }: AppState): re
 }
 
 function reduceDomain<Id extends DomainId>(state: AppState, id: Id, event: DomainEvents[Id]): AppStep {
-  const reduce: Reducers[Id] = reducers[id];
+  const byDomain: Reducers = reducers;
+  const reduce: Reducers[Id] = byDomain[id];
   const next = reduce(state[id], event);
   const changed = next.state === state[id] ? state : { ...state, [id]: next.state };
   return step(

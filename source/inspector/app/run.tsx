@@ -8,18 +8,12 @@ import { drawsAsciiOnly } from '../../base/text/ascii-text.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Fetching } from '../../etcd/backup-store/backup-fetcher.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import type { UserCredentials } from '../../etcd/connect/options.js';
-import type { OpenHistory } from '../../keyspace/history/log/open-history.js';
 import { setReplayCostListener } from '../../keyspace/history/replay/cost-listener.js';
-import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
-import type { OwnMembers } from '../../local/cluster/own-members.js';
 import { setCallerFlags } from '../../messages/caller.js';
-import type { CommandFlags } from '../../messages/command-flags.js';
-import type { ReadHost } from '../../triage/probe.js';
 import type { Clusters, OpenedCluster, Switching } from '../contexts/effects/clusters.js';
 import { switchedNotice } from '../contexts/reduce.js';
 import type { FollowedFile } from '../effects/followed-file.js';
-import type { Services } from '../effects/services.js';
+import type { ClusterAccess, Services } from '../effects/services.js';
 import type { SessionFacts } from '../state/session.js';
 import { App } from './app.js';
 import { finishStep, isHangup } from './finish-step.js';
@@ -27,6 +21,7 @@ import { openMouseInput } from './input/mouse/input.js';
 import { handleMouse } from './input/mouse/mouse.js';
 import { mouseOffSequence, mouseOnSequence } from './input/mouse/reports.js';
 import { describeUnfinishedStep } from './input/quit-question.js';
+import { createNotice } from './reduce.js';
 import { Runtime } from './runtime.js';
 import { applySettings, reportSettingsProblems, type SettingsStore, saveSettings } from './settings-store.js';
 import { startEffects } from './start-effects.js';
@@ -54,35 +49,19 @@ import { followTitle } from './terminal/window-title.js';
 /** Wall time in milliseconds, and a timer. `after` returns a function that cancels the call. */
 export type Clock = Pick<Services, 'nowMs' | 'after'>;
 
-export interface InspectorOptions extends Fetching {
+export interface InspectorOptions extends ClusterAccess, Fetching {
   /**
    * The inspector closes this client when the operator switches to another cluster. Otherwise the caller
    * closes it.
    */
   readonly client: EtcdClient;
-  /** The login of the connection, which a repair needs for its own connections. */
-  readonly user?: UserCredentials | undefined;
   readonly runRepair?: RunRepair | undefined;
   /** The cluster's name, which the operator types to confirm an action. */
   readonly contextName: string;
   /** The source of the connection, such as `kubeadm`. Empty if the operator typed the address. */
   readonly source: string;
-  /** Flags that suggested commands need to reach this cluster; none when left out. */
-  readonly commandFlags?: CommandFlags | undefined;
   /** Sentences about how the cluster was found, shown at the start. */
   readonly notes?: readonly string[];
-  /** Reads what this host's files say about its etcd and its certificates. */
-  readonly readHost?: ReadHost | undefined;
-  /** The prefix under which this host's API server keeps its objects, if it is configured. */
-  readonly registryRoot?: string | undefined;
-  /** The value of `--backups`. It belongs to the cluster of the start. */
-  readonly backups?: string | undefined;
-  /** Opens the keys of values that Kubernetes has encrypted. */
-  readonly openKeyring?: OpenKeyring | undefined;
-  /** Opens the history in a member's WAL. */
-  readonly openHistory?: OpenHistory | undefined;
-  /** Control over the members, if this program has started them. */
-  readonly ownMembers?: OwnMembers | undefined;
   /** Set if a file is shown instead of a running cluster. */
   readonly file?: FollowedFile | undefined;
   /** Other clusters that the operator can switch to. */
@@ -121,20 +100,7 @@ const machineClock: Clock = {
   },
 };
 
-type OpenedParts = Pick<
-  OpenedCluster,
-  | 'client'
-  | 'user'
-  | 'readHost'
-  | 'registryRoot'
-  | 'backups'
-  | 'openKeyring'
-  | 'openHistory'
-  | 'ownMembers'
-  | 'file'
-  | 'appearedAt'
-> &
-  Pick<Services, 'commandFlags'>;
+type OpenedParts = ClusterAccess & Pick<OpenedCluster, 'file' | 'appearedAt'>;
 
 const allowsChanges = (
   writable: boolean,
@@ -248,7 +214,7 @@ class Sessions {
       runtime.dispatch({ to: 'all', event: { type: 'file-changed', file: file.current } });
       reportNotes(runtime, news.notes);
       if (news.warning !== undefined) {
-        runtime.dispatch({ to: 'ui', event: { type: 'notify', tone: 'warning', text: news.warning } });
+        runtime.dispatch(createNotice('warning', news.warning));
       }
     });
     this.#ending.signal.addEventListener('abort', () => unfollow?.(), { once: true });
@@ -309,7 +275,7 @@ class Sessions {
 /** The first note is the most important. It is sent last, because the last notice stays on the screen. */
 function reportNotes(runtime: Runtime, notes: readonly string[]): void {
   for (const text of notes.toReversed()) {
-    runtime.dispatch({ to: 'ui', event: { type: 'notify', tone: 'ok', text } });
+    runtime.dispatch(createNotice('ok', text));
   }
 }
 
@@ -436,7 +402,7 @@ function askForBackground(runtime: Runtime, { stdout, environment }: InspectorOp
 async function copyText(runtime: Runtime, { stdout, environment }: InspectorOptions): Promise<void> {
   const problem = await copyToClipboard(runtime.getState().ui.copied?.text ?? '', stdout, environment);
   if (problem !== undefined) {
-    runtime.dispatch({ to: 'ui', event: { type: 'notify', tone: 'warning', text: problem } });
+    runtime.dispatch(createNotice('warning', problem));
   }
 }
 
@@ -460,9 +426,7 @@ export function openInspector(
   const lender = new TerminalLender();
   const sessions = new Sessions(options, lender, end);
   const runtime = new Runtime(sessions.createServices(), (error) => end({ kind: 'fault', error }));
-  setReplayCostListener((text) =>
-    runtime.dispatch({ to: 'ui', event: { type: 'notify', tone: 'warning', text } }),
-  );
+  setReplayCostListener((text) => runtime.dispatch(createNotice('warning', text)));
   applySettings(runtime, options.settingsStore, options.environment);
   const app = <App runtime={runtime} environment={options.environment} onSuspender={lender.setSuspend} />;
   const blank = (): void => {

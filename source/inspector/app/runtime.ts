@@ -11,9 +11,8 @@ import type { SessionFacts } from '../state/session.js';
 import { findAge } from '../state/staleness.js';
 import type { EffectSlots, RunEffect } from '../state/step.js';
 import type { UiState } from '../ui/reduce.js';
-import { findOpenPlan } from './input/open-plan.js';
 import { readerPage } from './input/reader.js';
-import { findDialogExtent } from './layout/dialogs.js';
+import { findDialogExtent, findOpenPlan } from './layout/dialogs.js';
 import { type Placement, placementsFor } from './layout/layout.js';
 import { type PaneOf, panes } from './layout/panes.js';
 import {

@@ -1,7 +1,7 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { defaultSettings, findFirstPane, firstPanes, type Settings } from '../ui/settings.js';
-import type { AppEvent } from './reduce.js';
+import { createNotice } from './reduce.js';
 import type { Runtime } from './runtime.js';
 
 /** The operator's settings file. */
@@ -13,11 +13,6 @@ export interface SettingsStore {
   /** Rejects with an error whose message is one sentence for the operator. */
   save(settings: Settings): Promise<void>;
 }
-
-const createNotice = (tone: 'ok' | 'warning', text: string): AppEvent => ({
-  to: 'ui',
-  event: { type: 'notify', tone, text },
-});
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -42,7 +42,7 @@ async function listNamedCommands() {
   const { commands } = await import('../../../inspector/app/input/palette/commands.js');
   const { kindCommands } = await import('../../../inspector/app/input/palette/kind-commands.js');
   return commands
-    .filter((each) => !kindCommands.includes(each) && (each.argument !== undefined || each.keys === ''))
+    .filter((each) => !kindCommands.includes(each) && (each.argument !== undefined || !each.keys))
     .map(({ name, aliases = [], argument, description }) => ({
       keys: [name, ...aliases]
         .map((each) => (argument === undefined ? `:${each}` : `:${each} ${argument.label}`))

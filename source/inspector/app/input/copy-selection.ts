@@ -17,7 +17,7 @@ import type { TriageState } from '../../triage/reduce.js';
 import { clipboardBytesMax, escapeForClipboard, explainCopyLimit } from '../../ui/clipboard.js';
 import { isListing, isMasked, shownContent, shownDocument, type ValueState } from '../../value/state.js';
 import { changeText } from '../../watch/view/change-dialog.js';
-import type { AppEvent, AppState } from '../reduce.js';
+import { type AppEvent, type AppState, createNotice } from '../reduce.js';
 import { selectionOf } from './subjects/action.js';
 
 /** The text to copy and its notice, or the reason why nothing can be copied. */
@@ -141,17 +141,10 @@ export const copyText = (text: string): readonly AppEvent[] =>
 function copy(wanted: Copyable): readonly AppEvent[] {
   const copied = limitToClipboard(wanted);
   if (isRefusal(copied)) {
-    return [{ to: 'ui', event: { type: 'notify', tone: 'warning', text: formatRefusal(copied) } }];
+    return [createNotice('warning', formatRefusal(copied))];
   }
   return [
     { to: 'ui', event: { type: 'copy', text: copied.text } },
-    {
-      to: 'ui',
-      event: {
-        type: 'notify',
-        tone: 'ok',
-        text: `${copied.notice} Some terminals block access to the clipboard.`,
-      },
-    },
+    createNotice('ok', `${copied.notice} Some terminals block access to the clipboard.`),
   ];
 }

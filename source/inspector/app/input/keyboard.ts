@@ -13,6 +13,7 @@ import { type DialogHostId, findTypingHandler } from '../layout/panes.js';
 import {
   type AppEvent,
   type AppState,
+  createNotice,
   type DomainEvents,
   domainEvent,
   fieldEvents,
@@ -25,8 +26,14 @@ import { handlePaletteKey } from './palette/palette.js';
 import { findPendingView } from './pending-view.js';
 import { handleQuestionKey, quit } from './quit-question.js';
 import { handleReaderKey } from './reader.js';
-import { explainRefusal, renderRefusal } from './refusal.js';
-import { listDialogShortcuts, listPageShortcuts, listPaneBindings, listPaneShortcuts } from './shortcuts.js';
+import {
+  explainRefusal,
+  listDialogShortcuts,
+  listPageShortcuts,
+  listPaneBindings,
+  listPaneShortcuts,
+  renderRefusal,
+} from './shortcuts.js';
 import { explainUnusedKey, findAdvice } from './unused-key.js';
 
 /** True while key presses type text: a command, a filter, or the name of a cluster. */
@@ -54,7 +61,7 @@ function runShortcut(
 ): readonly AppEvent[] | undefined {
   const binding = chooseBinding(shortcuts, state, press.name);
   const reason = binding && explainRefusal(state, shortcuts, binding);
-  return reason === undefined ? binding?.run(state) : [createWarning(reason)];
+  return reason === undefined ? binding?.run(state) : [createNotice('warning', reason)];
 }
 
 /**
@@ -101,17 +108,15 @@ function scrollByLetter(press: KeyPress): readonly AppEvent[] {
   return by === undefined ? [] : [{ to: 'ui', event: { type: 'dialog-scrolled', by } }];
 }
 
-const createWarning = (text: string): AppEvent => ({
-  to: 'ui',
-  event: { type: 'notify', tone: 'warning', text },
-});
-
 const findWorkingAdvice = (state: AppState, press: KeyPress): string | undefined =>
   renderRefusal(state, listPaneShortcuts(state), findAdvice(state, press) ?? '') || undefined;
 
 function explainKey(state: AppState, press: KeyPress): AppEvent {
   if (isForeignLetter(press)) {
-    return createWarning(`There is no shortcut ${press.name}: switch the keyboard to Latin letters.`);
+    return createNotice(
+      'warning',
+      `There is no shortcut ${press.name}: switch the keyboard to Latin letters.`,
+    );
   }
   const text = findWorkingAdvice(state, press) ?? explainUnusedKey(state, press);
   return { to: 'ui', event: { type: 'key-explained', text } };
@@ -126,7 +131,7 @@ function adviseOnPageDown(state: AppState, press: KeyPress, move: readonly AppEv
   const text = findWorkingAdvice(moved, press);
   return text === undefined || state.ui.notices.some((notice) => notice.text === text)
     ? []
-    : [createWarning(text)];
+    : [createNotice('warning', text)];
 }
 
 /** Shortcuts that always work, also in dialogs and text fields. */
@@ -160,7 +165,7 @@ function handleCancellingKey(state: AppState, press: KeyPress): readonly AppEven
   }
   const binding = isTyping(state) ? undefined : chooseBinding(listPaneShortcuts(state), state, press.name);
   return binding !== undefined && needsCursor(binding)
-    ? [createWarning(cursorRefusals.pending)]
+    ? [createNotice('warning', cursorRefusals.pending)]
     : routeKey(state, press);
 }
 

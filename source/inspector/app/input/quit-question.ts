@@ -22,12 +22,6 @@ export function quit({ ui, actions }: AppState): readonly AppEvent[] {
   return [toUi({ type: asks ? 'quit-questioned' : 'quit' })];
 }
 
-/** Undefined for a step that ends with the program. */
-function stepWorker(step: PlanStep): string | undefined {
-  const { worker, member } = kindOf(step);
-  return { member: member?.(step)?.name, cluster: 'the cluster', program: undefined }[worker];
-}
-
 /** Returns the step that is being carried out. Undefined between two steps, and when nothing runs. */
 function findCurrentStep({ dialog }: ActionsState): PlanStep | undefined {
   return dialog?.kind === 'running'
@@ -38,7 +32,11 @@ function findCurrentStep({ dialog }: ActionsState): PlanStep | undefined {
 /** Returns who continues with the current step: a member's name or `the cluster`. Undefined when nobody does. */
 function findCurrentWorker(actions: ActionsState): string | undefined {
   const step = findCurrentStep(actions);
-  return step === undefined ? undefined : stepWorker(step);
+  if (step === undefined) {
+    return undefined;
+  }
+  const { worker, member } = kindOf(step);
+  return { member: member?.(step)?.name, cluster: 'the cluster', program: undefined }[worker];
 }
 
 function quitQuestion(actions: ActionsState): string {

@@ -24,7 +24,7 @@ import { copyText } from './copy-selection.js';
 import { findMenuAction, isRefused, runHelpLine } from './help/menu.js';
 import { matchRows, measureMenu, menuRows } from './help/rows.js';
 import { findHelpSections, isSearching } from './help/search.js';
-import { closePage, closingKeys } from './page-closing.js';
+import { closePage, closingKeys } from './shortcuts.js';
 
 type TextTest = (...texts: readonly string[]) => boolean;
 

@@ -2,8 +2,15 @@
 
 import { cacheLast } from '../../../base/cache-last.js';
 import { dialogRoom } from '../../components/dialog.js';
-import { adaptBinding, type Binding, offeredBindings } from '../../keymap/binding.js';
+import {
+  adaptBinding,
+  type Binding,
+  chooseBinding,
+  offeredBindings,
+  type ShortcutRefusal,
+} from '../../keymap/binding.js';
 import { type Hint, hintsOf, keyLabel } from '../../keymap/labels.js';
+import { formatRefusal } from '../../keymap/refusal.js';
 import type { LogsPage } from '../../objects/logs.js';
 import { logsBindings } from '../../objects/view/logs.js';
 import type { PaneId } from '../../state/intent.js';
@@ -19,7 +26,6 @@ import {
 } from '../reduce.js';
 import { type AppBinding, copyBinding, globalBindings } from './bindings.js';
 import { guardBinding } from './cursor-guard.js';
-import { closePage, closingKeys } from './page-closing.js';
 import { type Selection, selectionOf } from './subjects/action.js';
 import { subjectKinds } from './subjects/kinds.js';
 
@@ -143,4 +149,35 @@ export function dialogHints(state: AppState): readonly Hint[] {
   return (footer === undefined ? hints : rankHints(hints, footer)).map((hint) =>
     isUnread(state) && hint.key === keyLabel('return') ? { ...hint, text: 'read on' } : hint,
   );
+}
+
+export const closingKeys = ['?', '!', 'd', 'escape', 'q', 'return'];
+
+export const closePage: readonly AppEvent[] = [
+  { to: 'ui', event: { type: 'reader-closed' } },
+  { to: 'objects', event: { type: 'page-left' } },
+];
+
+/**
+ * Leaves out advice whose shortcut would be refused, too. A refusal is written for one pane and one obstacle, but
+ * actions are shared, and there may be a second obstacle. The result can be empty.
+ */
+export const renderRefusal = (
+  state: AppState,
+  shortcuts: readonly AppBinding[],
+  refusal: ShortcutRefusal,
+): string =>
+  formatRefusal(refusal, (key) => {
+    const binding = chooseBinding(shortcuts, state, key);
+    return binding !== undefined && binding.disabled?.(state) === undefined;
+  });
+
+/** Returns why a binding does nothing now, or undefined if it works. */
+export function explainRefusal(
+  state: AppState,
+  shortcuts: readonly AppBinding[],
+  binding: AppBinding,
+): string | undefined {
+  const reason = binding.disabled?.(state);
+  return reason && (renderRefusal(state, shortcuts, reason) || 'This shortcut has nothing to act on here.');
 }

@@ -1,7 +1,9 @@
+import type { MaintenancePlan } from '../../../actions/plans/plan.js';
 import { cacheLast } from '../../../base/cache-last.js';
 import { rowText } from '../../../base/text/rows.js';
 import { dialogRoom, dialogTopMax } from '../../components/dialog.js';
 import { paneIds } from '../../state/intent.js';
+import type { DialogScroll } from '../../ui/reduce.js';
 import type { AppState } from '../reduce.js';
 import { type DialogHostId, dialogOf } from './panes.js';
 
@@ -15,10 +17,7 @@ export const findDialogHost = cacheLast((state: AppState): DialogHostId | undefi
 });
 
 /** Returns the title of the open dialog, and by how many lines it can be scrolled. */
-export function findDialogExtent(state: AppState): {
-  readonly title: string | undefined;
-  readonly topMax: number;
-} {
+export function findDialogExtent(state: AppState): Pick<DialogScroll, 'title' | 'topMax'> {
   const pane = findDialogHost(state);
   const dialog = pane === undefined ? undefined : dialogOf(state, pane, dialogRoom(state.ui));
   if (dialog === undefined) {
@@ -30,4 +29,11 @@ export function findDialogExtent(state: AppState): {
 /** True while the dialog has lines that the operator has not scrolled to. */
 export function isUnread({ ui: { dialog } }: AppState): boolean {
   return dialog.seen < dialog.topMax;
+}
+
+/** Returns the plan that waits for its confirmation, unless another dialog or its details cover it. */
+export function findOpenPlan(state: AppState): MaintenancePlan | undefined {
+  const { dialog } = state.actions;
+  const isOpen = dialog?.kind === 'confirm' && dialog.isStale !== true && dialog.showsDetails !== true;
+  return isOpen && findDialogHost(state) === 'actions' ? dialog.plan : undefined;
 }

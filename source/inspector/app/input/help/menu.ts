@@ -9,14 +9,13 @@ import { isMovement } from '../../../keymap/list-bindings.js';
 import type { KeyHelp, KeySection, OpenHelp } from '../../../ui/help.js';
 import { findDialogHost } from '../../layout/dialogs.js';
 import { contentOf, panes } from '../../layout/panes.js';
-import type { AppEvent, AppState } from '../../reduce.js';
+import { type AppEvent, type AppState, createNotice } from '../../reduce.js';
 import { type AppBinding, copyBinding, globalBindings, numberedBindings } from '../bindings.js';
 import { needsCursor } from '../cursor-guard.js';
 import { actionCommands } from '../palette/argument-commands.js';
 import { startCommand } from '../palette/palette.js';
 import { findCommand, listSuggestedCommands } from '../palette/suggestions.js';
-import { explainRefusal } from '../refusal.js';
-import { listPaneBindings, listPaneShortcuts, listSubjectShortcuts } from '../shortcuts.js';
+import { explainRefusal, listPaneBindings, listPaneShortcuts, listSubjectShortcuts } from '../shortcuts.js';
 import { selectionOf } from '../subjects/action.js';
 import { addAliases, createIndex } from './search.js';
 import { describeBinding } from './sections.js';
@@ -144,9 +143,7 @@ export function runHelpLine(state: AppState, help: OpenHelp, action = ''): reado
     return [closed, ...startCommand(state, command)];
   }
   const found = findRunnable(state, help, action);
-  return typeof found === 'string'
-    ? [closed, { to: 'ui', event: { type: 'notify', tone: 'warning', text: found } }]
-    : [closed, ...found.run(state)];
+  return typeof found === 'string' ? [closed, createNotice('warning', found)] : [closed, ...found.run(state)];
 }
 
 /** Returns the action of the menu that a key stands for. */

@@ -30,10 +30,14 @@ const wheelLines = 3;
 const createPress = (name: string) => ({ name, text: '' });
 const directionOf = (by: number): string => (by < 0 ? 'up' : 'down');
 
-function pressInPane(target: Target, pane: PaneId, name: string): void {
-  for (const event of runPaneBinding(target.getState(), pane, createPress(name))) {
+function dispatchAll(target: Target, events: readonly AppEvent[]): void {
+  for (const event of events) {
     target.dispatch(event);
   }
+}
+
+function pressInPane(target: Target, pane: PaneId, name: string): void {
+  dispatchAll(target, runPaneBinding(target.getState(), pane, createPress(name)));
 }
 
 /**
@@ -48,12 +52,6 @@ function isCovered(state: AppState): boolean {
     leaving === 'asked' ||
     findDialogHost(state) !== undefined
   );
-}
-
-function pressInOverlay(target: Target, name: string): void {
-  for (const event of handleKey(target.getState(), createPress(name))) {
-    target.dispatch(event);
-  }
 }
 
 function placementAt(state: AppState, { column, row }: MouseReport): Placement | undefined {
@@ -108,13 +106,6 @@ function focusPane(target: Target, pane: PaneId): void {
   }
 }
 
-const clustersWanted: AppEvent = { to: 'contexts', event: { type: 'clusters-wanted', name: '' } };
-
-const goToDirectory = (path: string): AppEvent => ({
-  to: 'keys',
-  event: { type: 'row-wanted', row: { path, isDirectory: true } },
-});
-
 /** True for a column of the cluster's name in the status line. */
 function isOnClusterName(state: AppState, column: number): boolean {
   const text = rowText(statusRows(selectStatus(state), state.ui.columns).left);
@@ -149,14 +140,12 @@ function click(target: Target, report: MouseReport): void {
   const state = target.getState();
   if (report.row === tabsRow) {
     const tab = findTabAt(selectTabs(state), state.ui.columns, report.column);
-    for (const event of numberedBindings.find(({ keys }) => keys[0] === tab?.key)?.run(state) ?? []) {
-      target.dispatch(event);
-    }
+    dispatchAll(target, numberedBindings.find(({ keys }) => keys[0] === tab?.key)?.run(state) ?? []);
     return;
   }
   if (report.row === 0) {
     if (isOnClusterName(state, report.column)) {
-      target.dispatch(clustersWanted);
+      target.dispatch({ to: 'contexts', event: { type: 'clusters-wanted', name: '' } });
     }
     return;
   }
@@ -172,7 +161,7 @@ function click(target: Target, report: MouseReport): void {
   if (placement.pane === 'keys' && report.row === placement.top) {
     const path = directoryAt(state, placement, report.column - placement.left);
     if (path !== undefined) {
-      target.dispatch(goToDirectory(path));
+      target.dispatch({ to: 'keys', event: { type: 'row-wanted', row: { path, isDirectory: true } } });
     }
     return;
   }
@@ -229,7 +218,7 @@ export function handleMouse(target: Target, report: MouseReport): void {
   const pane = placementAt(state, report)?.pane;
   for (let line = 0; line < wheelLines; line += 1) {
     if (covered) {
-      pressInOverlay(target, directionOf(report.by));
+      dispatchAll(target, handleKey(target.getState(), createPress(directionOf(report.by))));
     } else if (pane !== undefined) {
       pressInPane(target, pane, directionOf(report.by));
     }

@@ -16,7 +16,7 @@ import { explainNoDelete, explainNoEdit, explainNoUndelete, explainNoUndo } from
 import { explainNoKubectl } from '../../../value/kubectl.js';
 import type { ValueState } from '../../../value/state.js';
 import { panes } from '../../layout/panes.js';
-import type { AppEvent, AppState } from '../../reduce.js';
+import { type AppEvent, type AppState, createNotice, domainEvent } from '../../reduce.js';
 import { hasKubernetes } from '../../registry-root.js';
 import { globalBindings, numberedBindings } from '../bindings.js';
 import { explainNoCursor } from '../cursor-guard.js';
@@ -36,7 +36,7 @@ function setSplit(percent: number): readonly AppEvent[] {
     return changeSettings({ split: Math.round(percent) });
   }
   const text = `The split must be a number from ${min} to ${max}: the percentage of the width for Keys.`;
-  return [{ to: 'ui', event: { type: 'notify', tone: 'warning', text } }];
+  return [createNotice('warning', text)];
 }
 
 function keysOf(bindings: readonly Bound[], wanted: string): string {
@@ -85,7 +85,7 @@ function chooseSeparator(text: string): readonly AppEvent[] {
   }
   const problem =
     'The separator must be text such as /, or none. Write \\x00 for a byte and \\\\ for a backslash.';
-  return [{ to: 'ui', event: { type: 'notify', tone: 'warning', text: problem } }];
+  return [createNotice('warning', problem)];
 }
 
 function sortKeys(wanted: string): readonly AppEvent[] {
@@ -138,7 +138,6 @@ export const actionCommands: readonly Command[] = actionItems.map(
     name,
     aliases: commands,
     description: purpose,
-    keys: '',
     disabled: ({ actions }) => planBinding?.disabled?.({ ...actions, cursor }),
     run: (state) => chooseAction(state, id),
   }),
@@ -147,6 +146,14 @@ export const actionCommands: readonly Command[] = actionItems.map(
 /** All actions that change the cluster are disabled for the same reasons as the first action. */
 const explainActionsDisabled = ({ actions }: AppState): ShortcutRefusal | undefined =>
   planBinding?.disabled?.({ ...actions, cursor: 0 });
+
+const createPlanCommand = (name: string, id: ActionId, description: string): Command => ({
+  name,
+  isChange: true,
+  description,
+  disabled: explainActionsDisabled,
+  run: (state, text) => chooseWithText(state, id, text),
+});
 
 /**
  * Creates a command that changes an object of Kubernetes without the API server. No shortcut does that, only
@@ -162,7 +169,6 @@ function createBypassCommand(
     isChange: true,
     needs: 'object',
     description: `${word === 'undo' ? 'undo a change of' : word} an object of Kubernetes without its API server, once its plan is confirmed`,
-    keys: '',
     disabled: (state) =>
       obstacle(state.value) ??
       explainNoCursor(state, 'value', { changes: 'cluster', ...(word === 'undo' && { target: 'deleted' }) }),
@@ -178,27 +184,15 @@ function createPrefixDeletion(bypasses: boolean): Command {
     description: bypasses
       ? 'delete a prefix of Kubernetes without its API server, once its plan is confirmed'
       : 'delete all keys with a prefix, once its plan is confirmed',
-    keys: '',
     disabled: explainActionsDisabled,
     run: (_, text) => {
       const key = parseKeyText(text);
-      return key === undefined
-        ? [
-            {
-              to: 'ui',
-              event: {
-                type: 'notify',
-                tone: 'warning',
-                text: 'Write \\\\ for a backslash, and \\x00 for a byte.',
-              },
-            },
-          ]
-        : [
-            {
-              to: 'actions',
-              event: { type: 'change-keys', action: 'delete', key, isPrefix: true, bypasses },
-            },
-          ];
+      if (key === undefined) {
+        return [createNotice('warning', 'Write \\\\ for a backslash, and \\x00 for a byte.')];
+      }
+      return [
+        domainEvent('actions', { type: 'change-keys', action: 'delete', key, isPrefix: true, bypasses }),
+      ];
     },
   };
 }
@@ -209,7 +203,6 @@ export const argumentCommands: readonly Command[] = [
     name: 'key',
     argument: { label: 'KEY', isRequired: true },
     description: 'go to a key in the tree',
-    keys: '',
     run: (_, text) => [
       {
         to: 'keys',
@@ -229,7 +222,6 @@ export const argumentCommands: readonly Command[] = [
     name: 'tail',
     argument: { label: 'NAMESPACE', isRequired: false },
     description: 'follow the pods of a namespace, or of all, by workload',
-    keys: '',
     needs: 'registry',
     run: (_, namespace) => [
       { to: 'watch', event: { type: 'tail-pods', ...(namespace === '' ? {} : { namespace }) } },
@@ -243,7 +235,6 @@ export const argumentCommands: readonly Command[] = [
       suggestValues: () => ['10m', '1h', '-100'],
     },
     description: 'show the log from then on: 28900112, -100, 10m, 10:32',
-    keys: '',
     run: (_, text) => [
       { to: 'time', event: { type: 'moment-wanted', text, use: 'log' } },
       focusPane('watch'),
@@ -273,21 +264,18 @@ export const argumentCommands: readonly Command[] = [
       valuesRequest: { to: 'contexts', event: { type: 'names-wanted' } },
     },
     description: 'switch to another cluster: saved, on this host, or at a URL',
-    keys: '',
     run: (_, name) => [{ to: 'contexts', event: { type: 'clusters-wanted', name } }],
   },
   {
     name: 'write',
     isChange: true,
     description: 'allow changes on this connection; asks for the name of the cluster',
-    keys: '',
     disabled: ({ contexts }) => explainNoPermission(contexts),
     run: () => [{ to: 'contexts', event: { type: 'write-wanted' } }],
   },
   {
     name: 'login',
     description: 'log in to this cluster with a user and a password',
-    keys: '',
     disabled: ({ ui }) => (ui.facts?.file === undefined ? undefined : 'A file needs no login.'),
     run: () => [{ to: 'contexts', event: { type: 'login-wanted' } }],
   },
@@ -342,7 +330,6 @@ export const argumentCommands: readonly Command[] = [
     needs: 'registry',
     description:
       'find values that an API server cannot read: one of them makes kubectl fail; in Keys, below this directory',
-    keys: '',
     run: (state) =>
       searchKeys({ type: 'search-widened', isEverywhere: isTreeHidden(state), findsDamage: true }),
   },
@@ -354,14 +341,12 @@ export const argumentCommands: readonly Command[] = [
       suggestValues: (state) => (hasKubernetes(state) ? ['key', 'kind', 'namespace'] : ['key']),
     },
     description: 'show what fills the database: keys and bytes by key, kind, namespace or prefix',
-    keys: '',
     run: (_, argument) => showUsage(argument),
   },
   {
     name: 'kinds',
     needs: 'registry',
     description: 'show keys and bytes of each kind of Kubernetes; → shows its namespaces',
-    keys: '',
     run: () => showUsage('kind'),
   },
   {
@@ -369,7 +354,6 @@ export const argumentCommands: readonly Command[] = [
     name: 'du-namespaces',
     needs: 'registry',
     description: 'show keys and bytes of each namespace of Kubernetes; → shows its kinds',
-    keys: '',
     run: () => showUsage('namespace'),
   },
   {
@@ -383,58 +367,50 @@ export const argumentCommands: readonly Command[] = [
     isChange: true,
     argument: { label: 'FILE', isRequired: true },
     description: 'save the changes that the log shows as JSON Lines in a new file',
-    keys: '',
     run: (_, file) => [{ to: 'watch', event: { type: 'export-asked', file } }],
   },
   {
     name: 'skin',
     argument: { label: 'NAME', isRequired: true, values: skinNames },
     description: 'choose the colours; :save keeps them',
-    keys: '',
     run: (_, name) => changeSettings({ skin: skinNames.find((skin) => skin === name) }),
   },
   {
     name: 'ascii',
     argument: { label: 'on|off', isRequired: true, values: ['on', 'off'] },
     description: 'draw lines and symbols with ASCII characters only',
-    keys: '',
     run: (_, wanted) => changeSettings({ ascii: wanted === 'on' }),
   },
   {
     name: 'mouse',
     argument: { label: 'on|off', isRequired: true, values: ['on', 'off'] },
     description: 'use the mouse here, or leave it to the terminal',
-    keys: '',
     run: (_, wanted) => changeSettings({ mouse: wanted === 'on' }),
   },
   {
     name: 'split',
     argument: { label: 'PERCENT', isRequired: true, suggestValues: () => ['50', '40', '60'] },
     description: 'set the width of Keys next to the value; the mouse can also drag it',
-    keys: '',
     run: (_, percent) => setSplit(Number(percent)),
   },
   {
     name: 'first-pane',
     argument: { label: 'NAME', isRequired: true, values: firstPanes },
     description: 'choose the pane that is shown at the start; :save keeps it',
-    keys: '',
     run: (_, name) => [
       ...changeSettings({ firstPane: findFirstPane(name) ?? 'overview' }),
-      { to: 'ui', event: { type: 'notify', tone: 'ok', text: `After :save, the next start shows ${name}.` } },
+      createNotice('ok', `After :save, the next start shows ${name}.`),
     ],
   },
   {
     name: 'save',
     isChange: true,
     description: 'save skin, ascii, mouse, split and first-pane for later sessions',
-    keys: '',
     run: () => [{ to: 'ui', event: { type: 'settings-kept' } }],
   },
   {
     name: 'recover',
     description: 'show how to bring the cluster back when most members are permanently lost',
-    keys: '',
     run: (state) => chooseAction(state, 'recover'),
   },
   {
@@ -442,54 +418,26 @@ export const argumentCommands: readonly Command[] = [
     isChange: true,
     argument: { label: 'FLAGS', isRequired: false },
     description: 'plan to fix the first problem on this host, or a choice such as: --from BACKUP',
-    keys: '',
     disabled: explainActionsDisabled,
     run: (state, text) =>
       text === ''
         ? chooseAction(state, 'repair')
         : [focusPane('actions'), { to: 'actions', event: { type: 'repair-typed', text } }],
   },
+  createPlanCommand(
+    'reclaim',
+    'reclaim',
+    'plan to free space: snapshot, compact, defragment, disarm NOSPACE',
+  ),
   {
-    name: 'reclaim',
-    isChange: true,
-    description: 'plan to free space: snapshot, compact, defragment, disarm NOSPACE',
-    keys: '',
-    disabled: explainActionsDisabled,
-    run: (state) => chooseAction(state, 'reclaim'),
-  },
-  {
-    name: 'compact',
-    isChange: true,
+    ...createPlanCommand('compact', 'compact', 'plan a compaction, such as: keep 10,000 or keep 1h'),
     argument: { label: 'TARGET', isRequired: false },
-    description: 'plan a compaction, such as: keep 10,000 or keep 1h',
-    keys: '',
-    disabled: explainActionsDisabled,
-    run: (state, target) => chooseWithText(state, 'compact', target),
   },
+  createPlanCommand('defrag', 'defragment', 'plan a defragmentation'),
+  createPlanCommand('disarm', 'disarm', 'plan to clear an alarm once its cause is gone'),
   {
-    name: 'defrag',
-    isChange: true,
-    description: 'plan a defragmentation',
-    keys: '',
-    disabled: explainActionsDisabled,
-    run: (state) => chooseAction(state, 'defragment'),
-  },
-  {
-    name: 'disarm',
-    isChange: true,
-    description: 'plan to clear an alarm once its cause is gone',
-    keys: '',
-    disabled: explainActionsDisabled,
-    run: (state) => chooseAction(state, 'disarm'),
-  },
-  {
-    name: 'check-perf',
-    isChange: true,
+    ...createPlanCommand('check-perf', 'check-perf', 'plan a load test, such as: s or m 30s'),
     argument: { label: 'LOAD', isRequired: false, suggestValues: () => ['s', 'm', 'l', 'xl'] },
-    description: 'plan a load test, such as: s or m 30s',
-    keys: '',
-    disabled: explainActionsDisabled,
-    run: (state, load) => chooseWithText(state, 'check-perf', load),
   },
   {
     name: 'snapshot',
@@ -497,7 +445,6 @@ export const argumentCommands: readonly Command[] = [
     isChange: true,
     argument: { label: 'FILE', isRequired: false },
     description: 'save a backup of all data to a new file; works without :write',
-    keys: '',
     disabled: ({ actions }) => planBinding?.disabled?.({ ...actions, isPast: false }),
     run: (state, file) => chooseWithText(state, 'snapshot', file),
   },
@@ -506,7 +453,6 @@ export const argumentCommands: readonly Command[] = [
     isChange: true,
     argument: { label: 'FILE', isRequired: false },
     description: 'write a report for a support request, without secrets',
-    keys: '',
     disabled: ({ actions }) => (actions.isFile ? planBinding?.disabled?.(actions) : undefined),
     run: (state, file) => chooseWithText(state, 'report', file),
   },
@@ -514,7 +460,6 @@ export const argumentCommands: readonly Command[] = [
     name: 'session',
     aliases: ['audit', 'undo', 'changes', 'my-changes'],
     description: 'list your changes in this session; u undoes the selected change',
-    keys: '',
     disabled: ({ actions }) =>
       actions.past.length === 0 ? 'You have changed nothing in this session.' : undefined,
     run: ({ actions }) => [
@@ -526,7 +471,6 @@ export const argumentCommands: readonly Command[] = [
     name: 'undelete',
     isChange: true,
     description: 'plan to restore the key that was deleted last in this session',
-    keys: '',
     disabled: ({ value }) => explainNoUndelete(value),
     run: () => [focusPane('value'), { to: 'value', event: { type: 'undelete-wanted' } }],
   },

@@ -18,8 +18,8 @@ export interface Command {
     readonly valuesRequest?: AppEvent;
   };
   readonly description: string;
-  /** The labels of the keys that do the same; empty if there are none. */
-  readonly keys: string;
+  /** The labels of the keys that do the same; empty or left out if there are none. */
+  readonly keys?: string;
   /** True if it changes the cluster, a process or a file, at once or after a plan. A near match does not run it. */
   readonly isChange?: boolean;
   /**

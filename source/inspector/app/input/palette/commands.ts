@@ -119,7 +119,6 @@ const certsCommand: Command = {
   name: 'certs',
   aliases: ['cert', 'certificates'],
   description: 'show when the certificates of etcd, and of Kubernetes on this host, expire',
-  keys: '',
   disabled: ({ members }) => explainNoMembers(members),
   run: () => [{ to: 'ui', event: { type: 'reader-opened', page: 'certificates' } }],
 };
@@ -137,7 +136,6 @@ const bypassUsersCommands: readonly Command[] = globalCommands
 const metricsCommand: Command = {
   name: 'metrics',
   description: 'show the metrics of each member',
-  keys: '',
   disabled: ({ members }) => explainNoMembers(members),
   run: ({ members }) => [
     { to: 'ui', event: { type: 'focus', pane: 'members' } },
@@ -149,7 +147,6 @@ const metricsCommand: Command = {
 const drillCommands: readonly Command[] = drills.map((drill) => ({
   name: `drill-${drill.id}`,
   description: `${drill.description} (local clusters only)`,
-  keys: '',
   isChange: true,
   isOffered: ({ members }) => members.own !== undefined,
   disabled: ({ members }) => members.own && explainNoDrill(members.own, drill),
@@ -161,7 +158,6 @@ const noDrillCommand: Command = {
   name: 'drill',
   aliases: ['drills', ...drillCommands.map(({ name }) => name)],
   description: 'practise an outage',
-  keys: '',
   isOffered: ({ members }) => members.own === undefined,
   isListed: ({ ui }) => ui.palette?.text.trimStart().startsWith('dri') === true,
   disabled: () => 'Outage drills need their own cluster: run etcdscope local.',

@@ -24,11 +24,8 @@ function listNamespaces({ objects: { open } }: AppState): readonly string[] {
   if (open === undefined) {
     return [];
   }
-  const known = namespaces.get(open.rows);
-  if (known !== undefined) {
-    return known;
-  }
-  const found = [...new Set(open.rows.map(({ namespace }) => namespace))].filter((name) => isTypeable(name));
+  const found =
+    namespaces.get(open.rows) ?? [...new Set(open.rows.map(({ namespace }) => namespace))].filter(isTypeable);
   namespaces.set(open.rows, found);
   return found;
 }

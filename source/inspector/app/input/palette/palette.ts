@@ -149,7 +149,7 @@ function lineOf(state: AppState, { line, command, isRecent }: Suggestion) {
   const refusal = command.disabled?.(state);
   return {
     line: safeText(`${line}${label}`),
-    keys: isRecent ? 'again' : command.keys,
+    keys: isRecent ? 'again' : (command.keys ?? ''),
     description: command.description,
     reason: refusal && formatRefusal(refusal),
   };
