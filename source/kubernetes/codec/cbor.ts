@@ -12,11 +12,9 @@ export function isCbor(value: Uint8Array): boolean {
   return selfDescribed.every((byte, index) => value[index] === byte);
 }
 
-type Encoding = 'base64' | 'base64url' | 'hex';
-
 /** Prints a byte string as text in the encoding that its tag names. */
 const encodeContent =
-  (encoding: Encoding): ((content: () => unknown) => unknown) =>
+  (encoding: BufferEncoding): ((content: () => unknown) => unknown) =>
   (content) => {
     const inner = content();
     return inner instanceof Uint8Array ? Buffer.from(inner).toString(encoding) : inner;
@@ -68,7 +66,6 @@ export function readCbor(value: Uint8Array): { readonly tree: KubeTree } | strin
   try {
     return { tree: treeOf(decode(value, options)) };
   } catch (error) {
-    const reason = errorMessage(error);
-    return `its CBOR cannot be read: ${reason.replace(/^CBOR decode error: /, '')}`;
+    return `its CBOR cannot be read: ${errorMessage(error).replace(/^CBOR decode error: /, '')}`;
   }
 }

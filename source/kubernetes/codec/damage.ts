@@ -69,8 +69,6 @@ function jsonDamage(bytes: Buffer): string | undefined {
 
 const jsonBeginning = /^[ \n\r\t]*(?:\{[ \n\r\t]*["}]|\[[ \n\r\t]*["{[\]])/;
 
-const isBinary = (bytes: Buffer): boolean => plainText(bytes) === undefined;
-
 /**
  * Says why a value is damaged, whatever its key is: a Kubernetes object that its API server cannot read, or
  * JSON that does not parse. Undefined for all other values, including encrypted values.
@@ -113,7 +111,7 @@ function findForeignValue(bytes: Buffer): string | undefined {
   if (kind === 'json') {
     return 'JSON without apiVersion and kind, where an object should be';
   }
-  return isBinary(bytes)
+  return plainText(bytes) === undefined
     ? 'bytes in an unknown format, where an object should be'
     : 'text, where an object should be';
 }

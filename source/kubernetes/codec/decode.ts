@@ -1,5 +1,6 @@
 /** Decodes Kubernetes' protobuf into the fields that its JSON has. */
 
+import type { ObjectType } from './envelope.js';
 import type { FieldSelection } from './field-selection.js';
 import { type FieldPlan, type MessagePlan, planMessage, wireTypes } from './message-plan.js';
 import { addNumberedFields, unknownFieldName } from './numbered-fields.js';
@@ -437,11 +438,6 @@ export function decodeKnown(
     }
     throw error;
   }
-}
-
-export interface ObjectType {
-  readonly apiVersion: string;
-  readonly kind: string;
 }
 
 /** The beginning of an object's tree, to which its fields are added. */

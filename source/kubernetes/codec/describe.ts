@@ -3,11 +3,12 @@
 import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { isCbor, readCbor } from './cbor.js';
-import { beginTree, type Decoded, decodeKnown, decodeUnknown, type ObjectType } from './decode.js';
+import { beginTree, type Decoded, decodeKnown, decodeUnknown } from './decode.js';
 import {
   type EncryptedValue,
   type Envelope,
   isKubernetesProtobuf,
+  type ObjectType,
   readEncryption,
   readEnvelope,
 } from './envelope.js';

@@ -170,10 +170,7 @@ export function diffObjects(before: KubeTree, after: KubeTree, options: DiffOpti
 export function pathText(path: readonly PathPart[]): string {
   return path
     .map((part, index) => {
-      if (part.kind === 'item') {
-        return `[${part.name}]`;
-      }
-      if (!/^[\w-]+$/.test(part.name)) {
+      if (part.kind === 'item' || !/^[\w-]+$/.test(part.name)) {
         return `[${part.name}]`;
       }
       return index === 0 ? part.name : `.${part.name}`;

@@ -55,7 +55,7 @@ function textIn(bytes: Buffer, fields: Fields | string | undefined, number: numb
   return field === undefined ? '' : textOf(bytes, field);
 }
 
-type ObjectType = Pick<Envelope, 'apiVersion' | 'kind'>;
+export type ObjectType = Pick<Envelope, 'apiVersion' | 'kind'>;
 
 /**
  * Reads the envelope of a protobuf value. Its fields are 1 typeMeta {1 apiVersion, 2 kind}, 2 raw, 3

@@ -33,16 +33,7 @@ const depthMax = 100;
  * the first member with a wrong type. Undefined when the API server can read it. Unknown members are ignored,
  * as the API server does.
  */
-export function findTypeProblem(message: string, tree: KubeMap): string | undefined {
-  return findMessageProblem(message, tree, '', 0);
-}
-
-function findMessageProblem(
-  message: string,
-  tree: KubeMap,
-  place: string,
-  depth: number,
-): string | undefined {
+export function findTypeProblem(message: string, tree: KubeMap, place = '', depth = 0): string | undefined {
   if (depth > depthMax) {
     return undefined;
   }
@@ -116,5 +107,5 @@ function findValueProblem(
   if (isStringList(message) || specialRule(message) !== undefined) {
     return undefined;
   }
-  return isMap(value) ? findMessageProblem(message, value, place, depth) : `${place} is not an object`;
+  return isMap(value) ? findTypeProblem(message, value, place, depth) : `${place} is not an object`;
 }

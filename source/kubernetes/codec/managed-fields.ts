@@ -1,4 +1,4 @@
-import { isList, isMap, type KubeMap, type KubeTree } from './tree.js';
+import { isList, isMap, type KubeMap } from './tree.js';
 
 /**
  * Removes `metadata.managedFields` from an object, or from the objects of a list. It says who wrote which
@@ -12,7 +12,7 @@ export function removeManagedFields(tree: KubeMap): KubeMap {
   }
   const rest = new Map(tree);
   if (hasManagedFields) {
-    rest.set('metadata', removeMember(metadata, 'managedFields'));
+    rest.set('metadata', new Map([...metadata].filter(([name]) => name !== 'managedFields')));
   }
   if (isList(items)) {
     rest.set(
@@ -21,8 +21,4 @@ export function removeManagedFields(tree: KubeMap): KubeMap {
     );
   }
   return rest;
-}
-
-function removeMember(map: KubeMap, name: string): ReadonlyMap<string, KubeTree> {
-  return new Map([...map].filter(([each]) => each !== name));
 }

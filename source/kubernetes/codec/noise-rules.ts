@@ -1,6 +1,6 @@
 import { isKubernetesProtobuf, readEnvelope } from './envelope.js';
 import { isMasterLeaseKey, type RegistryKey, registryKey } from './registry-key.js';
-import { type Range, scanFields, type WireField } from './wire.js';
+import { listFields, type Range } from './wire.js';
 
 /** The parts of a key's change that noise rules read. */
 export interface KeyChange {
@@ -108,11 +108,6 @@ export function findNoiseRule(
 /** The numbers of resourceVersion and managedFields in ObjectMeta. They change with every write. */
 const alwaysChanging: ReadonlySet<number> = new Set([6, 17]);
 
-function decodeFields(bytes: Uint8Array, range: Range): readonly WireField[] | undefined {
-  const fields: WireField[] = [];
-  return scanFields(bytes, range, (field) => fields.push(field)) === undefined ? fields : undefined;
-}
-
 const annotations = 12;
 const triggerTime = Buffer.from('endpoints.kubernetes.io/last-change-trigger-time');
 
@@ -134,7 +129,7 @@ function listComparedParts(
     return undefined;
   }
   const envelope = readEnvelope(value);
-  const fields = typeof envelope === 'string' ? undefined : decodeFields(value, envelope.raw);
+  const fields = typeof envelope === 'string' ? undefined : listFields(value, envelope.raw);
   const bytesOf = ({ start, end }: Range): Buffer =>
     Buffer.from(value.buffer, value.byteOffset + start, end - start);
   return fields?.flatMap((field) => {
@@ -144,7 +139,7 @@ function listComparedParts(
     if (field.number !== 1) {
       return [bytesOf(field)];
     }
-    const meta = decodeFields(value, field) ?? [];
+    const meta = listFields(value, field) ?? [];
     return meta
       .filter(({ number }) => !alwaysChanging.has(number))
       .filter((each) => each.number !== annotations || !isExcludedAnnotation(bytesOf(each)))

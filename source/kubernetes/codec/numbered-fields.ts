@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text/plain-text.js';
 import type { KubeTree } from './tree.js';
-import { decodeFixed, int64, type Range, scanFields, type WireField } from './wire.js';
+import { decodeFixed, int64, listFields, type Range, type WireField } from './wire.js';
 
 /** The name that is shown for a field of which only the number is known. */
 export function unknownFieldName(number: number | string): string {
@@ -57,12 +57,8 @@ function decodeNumberedValue(bytes: Buffer, field: WireField, depth: number): Ku
 const messageBeginning = /^[\n"*2:]./su;
 
 function decodeNumberedMessage(bytes: Buffer, range: Range, depth: number): KubeTree | undefined {
-  if (depth > depthMax) {
-    return undefined;
-  }
-  const fields: WireField[] = [];
-  const wrong = scanFields(bytes, range, (field) => fields.push(field));
-  if (wrong !== undefined) {
+  const fields = depth > depthMax ? undefined : listFields(bytes, range);
+  if (fields === undefined) {
     return undefined;
   }
   const tree = new Map<string, KubeTree>();

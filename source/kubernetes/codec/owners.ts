@@ -21,10 +21,8 @@ export interface Owners {
 const ownersMax = 20;
 
 function referenceOf(tree: KubeTree): OwnerReference {
-  const [apiVersion, kind, name, uid] = ['apiVersion', 'kind', 'name', 'uid'].map((each) =>
-    textAt(tree, each),
-  );
-  return { apiVersion: apiVersion ?? '', kind: kind ?? '', name: name ?? '', uid: uid ?? '' };
+  const read = (name: string): string => textAt(tree, name);
+  return { apiVersion: read('apiVersion'), kind: read('kind'), name: read('name'), uid: read('uid') };
 }
 
 /**

@@ -2,8 +2,6 @@ import { forbidden } from '../../base/text/safe-text.js';
 import { indentation, Lines, sortEntries } from './print-lines.js';
 import { isList, isMap, type KubeMap, type KubeTree } from './tree.js';
 
-/** Prints an object as `kubectl get -o yaml` does. */
-
 /** Plain words that YAML 1.1 or 1.2 does not read as text. */
 const otherThanText: readonly RegExp[] = [
   /^(?:y|n|yes|no|on|off|true|false|null|~|<<|=)?$/i,

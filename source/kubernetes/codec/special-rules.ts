@@ -102,11 +102,7 @@ const decodeQuantity: SpecialRule = (context, pieces) => {
 /** Field 1 says which of both it is, 2 is the integer, 3 the string. */
 const decodeIntOrString: SpecialRule = (context, pieces) => {
   const fields = decodeFields(context, pieces, { 1: 0, 2: 0, 3: 2 });
-  const [type, integer, text] = [
-    findLastField(fields, 1),
-    findLastField(fields, 2),
-    findLastField(fields, 3),
-  ];
+  const [type, integer, text] = [1, 2, 3].map((number) => findLastField(fields, number));
   const which = type === undefined ? 0 : int64(context.bytes, type);
   if (which === 1) {
     return text === undefined ? '' : textOf(context.bytes, text);
@@ -168,27 +164,25 @@ for (const name of stringLists) {
 function schemaRules(packageName: string): readonly (readonly [name: string, rule: SpecialRule])[] {
   const schema = `${packageName}/JSONSchemaProps`;
   const decodeSchemaOr =
-    (otherwise: KubeTree): ((context: SpecialContext, pieces: readonly Range[]) => KubeTree) =>
+    (otherwise: KubeTree): SpecialRule =>
     (context, pieces) =>
       pieces.length === 0 ? otherwise : context.decodeMessage(schema, pieces);
-  const nullOrSchema = decodeSchemaOr(null);
+  const decodeSchemaOrList =
+    (decodeItem: (context: SpecialContext, field: WireField) => KubeTree): SpecialRule =>
+    (context, pieces) => {
+      const fields = decodeFields(context, pieces, { 1: 2, 2: 2 });
+      const items = fields.get(2)?.map((field) => decodeItem(context, field));
+      return items ?? decodeSchemaOr(null)(context, fields.get(1) ?? []);
+    };
   return [
     [`${packageName}/JSON`, decodeRawJson],
     [
       `${packageName}/JSONSchemaPropsOrArray`,
-      (context, pieces) => {
-        const fields = decodeFields(context, pieces, { 1: 2, 2: 2 });
-        const items = fields.get(2)?.map((field) => context.decodeMessage(schema, [field]));
-        return items ?? nullOrSchema(context, fields.get(1) ?? []);
-      },
+      decodeSchemaOrList((context, field) => context.decodeMessage(schema, [field])),
     ],
     [
       `${packageName}/JSONSchemaPropsOrStringArray`,
-      (context, pieces) => {
-        const fields = decodeFields(context, pieces, { 1: 2, 2: 2 });
-        const items = fields.get(2)?.map((field) => textOf(context.bytes, field));
-        return items ?? nullOrSchema(context, fields.get(1) ?? []);
-      },
+      decodeSchemaOrList(({ bytes }, field) => textOf(bytes, field)),
     ],
     [
       `${packageName}/JSONSchemaPropsOrBool`,

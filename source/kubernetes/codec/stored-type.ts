@@ -1,10 +1,10 @@
 import { isCbor } from './cbor.js';
-import { isKubernetesProtobuf, readEncryption, readTypeMeta } from './envelope.js';
+import { isKubernetesProtobuf, type ObjectType, readEncryption, readTypeMeta } from './envelope.js';
 
 /** The type of an object, as the beginning of its value shows it. */
 export interface StoredType {
   /** Undefined when only the API server can read the value, or when it shows no kind. */
-  readonly type: { readonly apiVersion: string; readonly kind: string } | undefined;
+  readonly type: ObjectType | undefined;
 }
 
 /**

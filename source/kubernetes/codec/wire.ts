@@ -4,11 +4,9 @@
 export type WireType = 0 | 1 | 2 | 5;
 
 /** One occurrence of a field, and the range of its content. */
-export interface WireField {
+export interface WireField extends Range {
   readonly number: number;
   readonly wireType: WireType;
-  readonly start: number;
-  readonly end: number;
 }
 
 /** A part of a value: one message, or one of the pieces that a message came in. */
@@ -172,6 +170,12 @@ export function scanFields(
     addField(copyField(scanner));
   }
   return scanner.problem;
+}
+
+/** Undefined unless the bytes are a valid message. */
+export function listFields(bytes: Uint8Array, range: Range): readonly WireField[] | undefined {
+  const fields: WireField[] = [];
+  return scanFields(bytes, range, (field) => fields.push(field)) === undefined ? fields : undefined;
 }
 
 export const copyField = ({ number, wireType, start, end }: WireField): WireField => ({

@@ -1,18 +1,9 @@
 import { shellWord } from '../../../node-core/shared/shell-word.js';
 import type { KubeObject } from '../codec/describe.js';
 import { kubectlLine } from '../codec/kubectl.js';
-import {
-  isMap,
-  type KubeMap,
-  type KubeTree,
-  listAt,
-  mapAt,
-  textAt,
-  textsAt,
-  valueAt,
-} from '../codec/tree.js';
+import { type KubeMap, type KubeTree, listAt, mapAt, textAt, textsAt, valueAt } from '../codec/tree.js';
 import { toAppliedVersion } from './applied-version.js';
-import { changeAt, changeItems, removeAt, replaceMember, withoutMembers } from './change-tree.js';
+import { changeAt, changeItems, changeMap, removeAt, replaceMember, withoutMembers } from './change-tree.js';
 import { cancelUninstall } from './helm-uninstall.js';
 import type { ObjectKind } from './kind.js';
 import { toServedObject } from './served-form.js';
@@ -164,9 +155,7 @@ function cleanService(tree: KubeMap, { addresses, nodePorts }: PresentObjects, r
     remarks.push(`gets a new node port: another Service has ${String(port)} now`);
     return removeAt(map, name);
   };
-  cleaned = changeAt(cleaned, ['spec'], (value) =>
-    isMap(value) ? dropPort('healthCheckNodePort')(value) : value,
-  );
+  cleaned = changeMap(cleaned, ['spec'], dropPort('healthCheckNodePort'));
   return changeAt(cleaned, ['spec', 'ports'], changeItems(dropPort('nodePort')));
 }
 
@@ -292,11 +281,9 @@ function cleanPod(tree: KubeMap): KubeMap {
   return cleaned;
 }
 
-const tokenType = 'kubernetes.io/service-account-token';
-
 /** A controller fills in a new token. The old token is not valid any more. */
 function cleanSecret(tree: KubeMap): KubeMap {
-  return textAt(tree, 'type') === tokenType ? removeAt(tree, 'data') : tree;
+  return textAt(tree, 'type') === 'kubernetes.io/service-account-token' ? removeAt(tree, 'data') : tree;
 }
 
 /** Before Kubernetes 1.24 each account listed the Secret with its token, which a controller made. */
@@ -322,10 +309,9 @@ function cleanJob(tree: KubeMap): KubeMap {
   if (valueAt(tree, 'spec', 'manualSelector') === true) {
     return tree;
   }
-  const dropLabels = (labels: KubeTree): KubeTree =>
-    isMap(labels) ? withoutMembers(labels, jobLabels) : labels;
-  const cleaned = changeAt(tree, ['spec', 'template', 'metadata', 'labels'], dropLabels);
-  return removeAt(changeAt(cleaned, ['metadata', 'labels'], dropLabels), 'spec', 'selector');
+  const dropLabels = (labels: KubeMap): KubeMap => withoutMembers(labels, jobLabels);
+  const cleaned = changeMap(tree, ['spec', 'template', 'metadata', 'labels'], dropLabels);
+  return removeAt(changeMap(cleaned, ['metadata', 'labels'], dropLabels), 'spec', 'selector');
 }
 
 /**

@@ -36,3 +36,9 @@ export const removeAt = (tree: KubeMap, ...path: readonly string[]): KubeMap =>
 
 export const changeItems = (change: (item: KubeMap) => KubeMap) => (list: KubeTree) =>
   Array.isArray(list) ? list.map((item: KubeTree) => (isMap(item) ? change(item) : item)) : list;
+
+export const changeMap = (
+  tree: KubeMap,
+  path: readonly string[],
+  change: (map: KubeMap) => KubeMap,
+): KubeMap => changeAt(tree, path, (value) => (isMap(value) ? change(value) : value));

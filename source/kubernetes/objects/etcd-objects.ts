@@ -1,4 +1,3 @@
-import type { RangeRequest } from '../../../proto/generated/etcdserverpb.js';
 import { Event_EventType, type KeyValue } from '../../../proto/generated/mvccpb.js';
 import {
   type ByteString,
@@ -100,7 +99,7 @@ export class EtcdObjects implements ObjectSource {
   async count(range: ObjectRange, signal?: AbortSignal): Promise<number> {
     const { from, to } = keysOf(this.root, range);
     const request = { ...requestOf(from, to), countOnly: true, revision: this.revision ?? 0 };
-    return (await this.#range(request, signal)).count;
+    return (await this.#client.kv.range({ ...request, serializable: true }, { signal })).count;
   }
 
   watch(
@@ -124,11 +123,6 @@ export class EtcdObjects implements ObjectSource {
 
   onDiscontinuity(listener: (found: Discontinuity) => void): () => void {
     return this.#client.onDiscontinuity(listener);
-  }
-
-  #range(request: Partial<RangeRequest>, signal: AbortSignal | undefined) {
-    const options = { signal };
-    return this.#client.kv.range({ ...request, serializable: true }, options);
   }
 
   #translate(range: ObjectRange, message: WatchMessage): ObjectWatchMessage {

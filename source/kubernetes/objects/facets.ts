@@ -1,7 +1,7 @@
 import { isBeingDeleted } from '../codec/deletion.js';
 import { isList, isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../codec/tree.js';
 import { findEndPhase, judgePod, summarizePod } from './tables/pods.js';
-import { numberAt } from './tables/read-fields.js';
+import { findCondition, numberAt } from './tables/read-fields.js';
 
 export type Rating = 'critical' | 'warning' | 'ok';
 
@@ -53,9 +53,6 @@ function annotationFacet(label: string, name: string, ...holder: readonly string
   const path = [...holder, 'metadata', 'annotations'];
   return { label, of: (object) => textAt(object, ...path, name), covers: [`${path.join('.')}[${name}]`] };
 }
-
-const countItems = (items: readonly KubeTree[], isCounted: (item: KubeMap) => boolean): number =>
-  items.filter((item) => isMap(item) && isCounted(item)).length;
 
 /** A status that only becomes a problem with time, such as ContainerCreating, has no rating. */
 function rateStatus(pod: KubeMap): Rating | undefined {
@@ -118,14 +115,7 @@ function imagesFacet(...path: readonly string[]): Facet {
 
 /** The status of a condition: `True`, `False` or `Unknown`. */
 function conditionFacet(type: string, label = type): Facet {
-  return {
-    label,
-    of: (object) => {
-      const found = listAt(object, 'status', 'conditions').find((each) => textAt(each, 'type') === type);
-      return textAt(found, 'status');
-    },
-    covers: [],
-  };
+  return { label, of: (object) => textAt(findCondition(object, type), 'status'), covers: [] };
 }
 
 /** A condition of a node that is shown only when something is wrong. */
@@ -153,8 +143,8 @@ const sliceReady: Facet = {
   label: 'ready',
   of: (slice) => {
     const endpoints = listAt(slice, 'endpoints');
-    const ready = countItems(endpoints, (endpoint) => valueAt(endpoint, 'conditions', 'ready') !== false);
-    return `${ready}/${endpoints.length}`;
+    const ready = endpoints.filter((each) => isMap(each) && valueAt(each, 'conditions', 'ready') !== false);
+    return `${ready.length}/${endpoints.length}`;
   },
   covers: ['endpoints'],
 };

@@ -9,8 +9,7 @@ export async function readCatalog(source: ObjectSource, signal?: AbortSignal): P
   const trees = [];
   const unreadable = new UnreadableTally();
   if (definitions !== undefined) {
-    const options = { signal };
-    for await (const { objects } of source.readPages({ kind: definitions }, options)) {
+    for await (const { objects } of source.readPages({ kind: definitions }, { signal })) {
       for (const stored of objects) {
         const reading = readStoredObject(definitions, stored);
         if (reading.object === undefined) {

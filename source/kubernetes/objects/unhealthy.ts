@@ -26,14 +26,11 @@ interface Exemption {
   isProven(object: KubeMap, read: ReadRelated): Promise<boolean>;
 }
 
-const findJobOwner = (pod: KubeMap) =>
-  listAt(pod, 'metadata', 'ownerReferences').find((owner) => textAt(owner, 'kind') === 'Job');
-
 const attemptOfCompletedJob: Exemption = {
   kinds: ['Job'],
   isCandidate: (pod) => textAt(pod, 'status', 'phase') === 'Failed',
   async isProven(pod, read) {
-    const owner = findJobOwner(pod);
+    const owner = listAt(pod, 'metadata', 'ownerReferences').find((each) => textAt(each, 'kind') === 'Job');
     const place = { namespace: textAt(pod, 'metadata', 'namespace'), name: textAt(owner, 'name') };
     const [job] = owner === undefined ? [] : await read('Job', place);
     return (

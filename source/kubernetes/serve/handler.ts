@@ -109,7 +109,9 @@ export class ApiHandler {
       if (response.headersSent) {
         response.destroy();
       } else {
-        sendError(response, toApiError(error));
+        const failure = toApiError(error);
+        response.writeHead(failure.code, { 'Content-Type': 'application/json' });
+        response.end(statusJson(failure));
       }
     }
   }
@@ -249,10 +251,8 @@ export class ApiHandler {
     }
     const limit = Number(parameters.get('limit')) || Number.POSITIVE_INFINITY;
     const token = parameters.get('continue') ?? '';
-    const { text, silentSinceMs } = await openList(
-      { source: this.#options.source, live: this.#live },
-      { ...list, matches: filter.matches, history: this.#history, limit, token },
-    );
+    const options = { ...list, matches: filter.matches, history: this.#history, limit, token };
+    const { text, silentSinceMs } = await openList(this.#options.source, this.#live, options);
     if (silentSinceMs !== undefined) {
       addWarning(response, describeSilence(silentSinceMs));
     }
@@ -404,11 +404,6 @@ function toApiError(error: unknown): ApiError {
       : new ApiError(503, 'ServiceUnavailable', `etcd: ${error.message}`);
   }
   return new ApiError(500, 'InternalError', explainError(error));
-}
-
-function sendError(response: ServerResponse, error: ApiError): void {
-  response.writeHead(error.code, { 'Content-Type': 'application/json' });
-  response.end(statusJson(error));
 }
 
 function sendJson(

@@ -19,11 +19,6 @@ export interface ListOptions {
   readonly signal: AbortSignal;
 }
 
-export interface ListPorts {
-  readonly source: ObjectSource;
-  readonly live: LiveObjects;
-}
-
 /** The text of a list in parts. A failure before the first part leaves nothing written. */
 export type ListText = AsyncGenerator<string, void>;
 
@@ -71,7 +66,11 @@ const isInRange = (range: ObjectRange, { namespace, name }: StoredObject): boole
   (range.name === undefined || range.name === name);
 
 /** Chooses between objects in memory and pages from etcd. Rejects with an EtcdError. */
-export async function openList({ source, live }: ListPorts, options: ListOptions): Promise<OpenedList> {
+export async function openList(
+  source: ObjectSource,
+  live: LiveObjects,
+  options: ListOptions,
+): Promise<OpenedList> {
   const { range, token, limit, signal } = options;
   if (token === '' && (await source.count({ kind: range.kind }, signal)) <= liveObjectsMax) {
     const now = await live.read(range.kind);

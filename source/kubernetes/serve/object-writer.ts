@@ -1,7 +1,7 @@
 import { type FieldSelection, mergeSelections, selectFields } from '../codec/field-selection.js';
 import { removeManagedFields } from '../codec/managed-fields.js';
 import { compactJson } from '../codec/print-json.js';
-import type { KubeMap, KubeTree } from '../codec/tree.js';
+import { type KubeMap, type KubeTree, valueAt } from '../codec/tree.js';
 import { apiVersionOf, type ObjectKind } from '../objects/kind.js';
 import type { StoredObject } from '../objects/object-source.js';
 import { type ObjectTable, tableOf } from '../objects/tables/table.js';
@@ -104,7 +104,8 @@ export function createTableWriter(
     },
     item: (object) => compactJson(tableRow(kind, table, object, included, options)),
     single: (object) => {
-      const head = tableHead(table, String(readVersion(object)), hasColumns);
+      const version = valueAt(object, 'metadata', 'resourceVersion') ?? '';
+      const head = tableHead(table, String(version), hasColumns);
       hasColumns = false;
       return compactJson(head.set('rows', [tableRow(kind, table, object, included, options)]));
     },
@@ -131,9 +132,4 @@ export function createTableWriter(
     },
     tail: ']}',
   };
-}
-
-function readVersion(object: KubeMap): KubeTree {
-  const metadata = object.get('metadata');
-  return metadata instanceof Map ? (metadata.get('resourceVersion') ?? '') : '';
 }

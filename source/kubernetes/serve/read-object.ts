@@ -1,4 +1,3 @@
-import type { KubeObject } from '../codec/describe.js';
 import type { FieldSelection } from '../codec/field-selection.js';
 import { isSecretKind, type Masks, markUnread, maskedName, maskText, maskTree } from '../codec/mask.js';
 import { isSecretValue } from '../codec/secret-value.js';
@@ -28,40 +27,33 @@ export function readObject(
   selection?: FieldSelection,
 ): KubeMap {
   const reading = readStoredObject(kind, stored, selection);
-  const damage = reading.object && explainPartialObject(reading.object);
-  const read = reading.object ?? createStandIn(kind, stored, reading.problem);
-  // A client would take the fields before the damage for the whole object.
-  const object = damage === undefined ? read : createStandIn(kind, stored, damage);
-  const served = toServedObject(kind, stored, object);
-  if (reading.object === undefined || damage !== undefined) {
-    return markUnread(served);
+  if (reading.object === undefined) {
+    return createStandIn(kind, stored, reading.problem);
   }
+  const { object } = reading;
+  const damage = explainPartialObject(object);
+  // A client would take the fields before the damage for the whole object.
+  if (damage !== undefined) {
+    return createStandIn(kind, stored, damage);
+  }
+  const served = toServedObject(kind, stored, object);
   const mayHaveSecret = isSecretKind(object.objectKind) || isSecretValue('', stored.value);
   return showsSecrets || !mayHaveSecret ? served : maskServed(served, object.objectKind);
 }
 
-function createStandIn(kind: ObjectKind, { namespace, name }: StoredObject, problem: string): KubeObject {
+function createStandIn(kind: ObjectKind, stored: StoredObject, problem: string): KubeMap {
+  const { namespace, name } = stored;
   const metadata = new Map<string, KubeTree>([
     ['name', name],
     ...(namespace === '' ? [] : [['namespace', namespace] as const]),
     ['annotations', new Map([[problemAnnotation, problem]])],
   ]);
-  const apiVersion = apiVersionOf(kind);
-  return {
-    kind: 'object',
-    apiVersion,
-    objectKind: kind.kind,
-    namespace,
-    name,
-    tree: new Map<string, KubeTree>([
-      ['apiVersion', apiVersion],
-      ['kind', kind.kind],
-      ['metadata', metadata],
-    ]),
-    storedAs: 'json',
-    isKnownKind: true,
-    problems: [problem],
-  };
+  const tree = new Map<string, KubeTree>([
+    ['apiVersion', apiVersionOf(kind)],
+    ['kind', kind.kind],
+    ['metadata', metadata],
+  ]);
+  return markUnread(toServedObject(kind, stored, { tree }));
 }
 
 const stars = (value: KubeTree): KubeTree =>

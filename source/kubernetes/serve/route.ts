@@ -2,8 +2,7 @@
 export type Route =
   | { readonly kind: 'version' | 'core-versions' | 'groups' | 'healthy' | 'schemas' | 'old-schemas' }
   | { readonly kind: 'group'; readonly group: string }
-  | { readonly kind: 'resources'; readonly group: string; readonly version: string }
-  | { readonly kind: 'schema'; readonly group: string; readonly version: string }
+  | { readonly kind: 'resources' | 'schema'; readonly group: string; readonly version: string }
   | {
       readonly kind: 'objects';
       readonly group: string;

@@ -1,4 +1,4 @@
-import type { KubeMap, KubeTree } from '../codec/tree.js';
+import { type KubeMap, mapAt } from '../codec/tree.js';
 import type { ObjectChange, ObjectRange, ObjectSource, StoredObject } from '../objects/object-source.js';
 import type { ObjectFilter } from './object-filter.js';
 import type { ObjectWriter } from './object-writer.js';
@@ -33,40 +33,25 @@ export function addedEvent(writer: ObjectWriter, object: KubeMap): string {
 
 /** Events of one change for a client that sees only objects that match: some begin to match, and some cease to. */
 function toEvent({ filter: { matches }, writer }: ObjectWatch, change: ObjectChange): string | undefined {
-  const { previous } = change;
-  const before = previous && readMatching(previous, matches, writer);
+  const readMatching = (stored: StoredObject): KubeMap | undefined => {
+    const object = writer.read(stored);
+    return matches(object) ? object : undefined;
+  };
+  const before = change.previous && readMatching(change.previous);
   if (change.kind === 'deleted') {
     return before && eventJson('DELETED', writer.single(withVersion(before, change.revision)));
   }
-  const after = readMatching(change.object, matches, writer);
+  const after = readMatching(change.object);
   if (after !== undefined) {
     return eventJson(before === undefined ? 'ADDED' : 'MODIFIED', writer.single(after));
   }
   return before && eventJson('DELETED', writer.single(withVersion(before, change.object.revision)));
 }
 
-function readMatching(
-  stored: StoredObject,
-  matches: (object: KubeMap) => boolean,
-  writer: ObjectWriter,
-): KubeMap | undefined {
-  const object = writer.read(stored);
-  return matches(object) ? object : undefined;
-}
-
 /** A deletion has the revision at which it happened, so that a client continues from there. */
 function withVersion(object: KubeMap, revision: number): KubeMap {
-  const metadata = object.get('metadata');
-  return new Map<string, KubeTree>([
-    ...object,
-    [
-      'metadata',
-      new Map<string, KubeTree>([
-        ...(metadata instanceof Map ? metadata : []),
-        ['resourceVersion', String(revision)],
-      ]),
-    ],
-  ]);
+  const metadata = new Map(mapAt(object, 'metadata')).set('resourceVersion', String(revision));
+  return new Map(object).set('metadata', metadata);
 }
 
 /** The event of a deletion needs the object. An API server makes its clients list again, too. */

@@ -23,7 +23,7 @@ import {
   planColumns,
   statusWidth,
 } from './pod-columns.js';
-import { recentMs, type Trouble } from './pod-trouble.js';
+import { recentMs } from './pod-trouble.js';
 import type { PodView } from './pod-view.js';
 import { identifyPod, isQuiet, type WorkloadView, workloadStates } from './workload-view.js';
 import {
@@ -278,11 +278,7 @@ function needsSum(view: WorkloadView): boolean {
 
 function* createEntry(
   view: WorkloadView,
-  {
-    id,
-    pods,
-    trouble,
-  }: { readonly id: string; readonly pods: readonly PodView[]; readonly trouble: Trouble | undefined },
+  { id, pods, trouble }: Pick<Fold, 'id' | 'pods'> & Pick<PodView, 'trouble'>,
   { nowMs, logLines }: TailMoment,
 ): Steps<Entry> {
   const [only] = pods.length === 1 ? pods : [];

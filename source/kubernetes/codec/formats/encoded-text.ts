@@ -1,7 +1,7 @@
 /** Recognizes text that is not UTF-8. Most byte strings are valid in these encodings, so the text must also be plausible. */
 
 export interface EncodedText {
-  readonly encoding: string;
+  readonly format: string;
   readonly text: string;
 }
 
@@ -13,7 +13,7 @@ function decode(bytes: Buffer, encoding: string): EncodedText | undefined {
     const decoder = new TextDecoder(encoding, { fatal: true });
     // Without `stream`, some versions of Node decode Windows-1252 as Latin-1.
     const text = decoder.decode(bytes, { stream: true }) + decoder.decode();
-    return text === '' || notText.test(text) ? undefined : { encoding, text };
+    return text === '' || notText.test(text) ? undefined : { format: encoding, text };
   } catch {
     // The bytes are invalid, or this build of Node lacks the encoding.
     return undefined;
@@ -62,7 +62,7 @@ function readLatin1(bytes: Buffer, raw: string): EncodedText | undefined {
   ) {
     return undefined;
   }
-  return { encoding: /[\x80-\x9f]/u.test(raw) ? 'Windows-1252' : 'Latin-1', text };
+  return { format: /[\x80-\x9f]/u.test(raw) ? 'Windows-1252' : 'Latin-1', text };
 }
 
 /** Four bytes beyond ASCII in a row, or two letters of them that are a word of their own. */

@@ -1,14 +1,14 @@
 import { plainText } from '../../../base/text/plain-text.js';
 import { addNumberedFields } from '../numbered-fields.js';
 import type { KubeTree } from '../tree.js';
-import { scanFields, type WireField } from '../wire.js';
+import { listFields, type WireField } from '../wire.js';
 
 /** A longer message needs no more evidence than this: one in 2^16 random values has as much. */
 const evidenceBitsMax = 16;
 
 /** Reads a message without its schema, by field numbers. Returns undefined if the bytes may be one by chance. */
 export function readProtobuf(bytes: Buffer): KubeTree | undefined {
-  const fields = scanMessage(bytes);
+  const fields = listFields(bytes, { start: 0, end: bytes.length });
   if (
     fields === undefined ||
     weighEvidence(bytes, fields, 0) < Math.min(evidenceBitsMax, 4 + 1.5 * bytes.length)
@@ -18,12 +18,6 @@ export function readProtobuf(bytes: Buffer): KubeTree | undefined {
   const tree = new Map<string, KubeTree>();
   addNumberedFields(tree, bytes, fields, (number) => `field #${number}`);
   return tree;
-}
-
-function scanMessage(bytes: Buffer): readonly WireField[] | undefined {
-  const fields: WireField[] = [];
-  const problem = scanFields(bytes, { start: 0, end: bytes.length }, (field) => fields.push(field));
-  return problem === undefined ? fields : undefined;
 }
 
 /** Estimates in bits how unlikely these fields are in random bytes. */
@@ -47,6 +41,6 @@ function weighContent(content: Buffer, depth: number): number {
   if (plainText(content) !== undefined) {
     return 1.4 * content.length;
   }
-  const fields = depth < 4 ? scanMessage(content) : undefined;
+  const fields = depth < 4 ? listFields(content, { start: 0, end: content.length }) : undefined;
   return fields === undefined ? 0 : Math.max(0, weighEvidence(content, fields, depth + 1));
 }

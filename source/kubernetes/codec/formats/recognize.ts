@@ -54,17 +54,13 @@ function recognizeLayer(bytes: Buffer, depth: number): RecognizedValue | undefin
   if (isGzip(bytes) && depth < layersMax) {
     return readGzip(bytes, depth);
   }
-  const integer = readInteger(bytes);
-  if (integer !== undefined) {
-    return integer;
-  }
-  const wide = readUtf16(bytes);
-  const structured = wide === undefined && bytes.length <= structuredMax ? readStructure(bytes) : undefined;
-  const encoded = structured === undefined ? (wide ?? readLegacyText(bytes)) : undefined;
-  return structured ?? (encoded && { format: encoded.encoding, text: encoded.text });
+  return readInteger(bytes) ?? readUtf16(bytes) ?? readStructure(bytes) ?? readLegacyText(bytes);
 }
 
 function readStructure(bytes: Buffer): RecognizedValue | undefined {
+  if (bytes.length > structuredMax) {
+    return undefined;
+  }
   const packed = readMsgpack(bytes);
   const tree = packed ?? readProtobuf(bytes);
   return tree === undefined

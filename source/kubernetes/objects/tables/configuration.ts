@@ -1,6 +1,5 @@
 import { onlyKeys } from '../../codec/field-selection.js';
 import { maskedName } from '../../codec/mask.js';
-
 import { type KubeMap, listAt, mapAt, textAt, valueAt } from '../../codec/tree.js';
 import { ageOf, formatTableAge } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
@@ -102,7 +101,7 @@ const secrets = defineTable({
   cells: (object, nowMs) => [
     nameOf(object),
     textAt(object, 'type'),
-    numberOfMembers(object, 'data') - Number(mapAt(object, 'data').has(maskedName)),
+    mapAt(object, 'data').size - Number(mapAt(object, 'data').has(maskedName)),
     ageOf(object, nowMs),
   ],
 });
@@ -112,15 +111,10 @@ const configMaps = defineTable({
   reads: [`data.${onlyKeys}`, `binaryData.${onlyKeys}`],
   cells: (object, nowMs) => [
     nameOf(object),
-    numberOfMembers(object, 'data') + numberOfMembers(object, 'binaryData'),
+    mapAt(object, 'data').size + mapAt(object, 'binaryData').size,
     ageOf(object, nowMs),
   ],
 });
-
-function numberOfMembers(object: KubeMap, name: string): number {
-  const members = object.get(name);
-  return members instanceof Map ? members.size : 0;
-}
 
 const priorityClasses = defineTable({
   columns: 'Name, Value:integer, Global-Default:boolean, Age, PreemptionPolicy',

@@ -10,6 +10,7 @@ import {
   isColumnType,
   nameOf,
   type ObjectTable,
+  parseColumn,
   type TableColumn,
   unconverted,
 } from './object-table.js';
@@ -19,14 +20,6 @@ interface CustomColumn {
   readonly column: TableColumn;
   readonly find: JsonPath;
 }
-
-const nameColumn: TableColumn = {
-  name: 'Name',
-  type: 'string',
-  format: 'name',
-  description: '',
-  priority: 0,
-};
 
 const defaultColumns: readonly KubeMap[] = [
   new Map([
@@ -55,7 +48,7 @@ export function customResourceTable(kind: ObjectKind, definition: KubeMap): Obje
     return ofMetadata === undefined ? unconverted : toCell(column.type, ofMetadata, nowMs);
   };
   return {
-    columns: [nameColumn, ...columns.map(({ column }) => column)],
+    columns: [parseColumn('Name'), ...columns.map(({ column }) => column)],
     // Custom resources are stored as JSON, which is always decoded whole.
     selection: undefined,
     narrowSelection: undefined,

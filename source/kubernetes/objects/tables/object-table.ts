@@ -88,12 +88,11 @@ const selectForRows = (reads: readonly string[], { readsMore }: TableDefinition)
   },
 });
 
-const columnTypes: ReadonlySet<string> = new Set(['integer', 'date', 'boolean', 'number']);
+const columnTypes: ReadonlySet<string> = new Set(['string', 'integer', 'date', 'boolean', 'number']);
 
-export const isColumnType = (type: string): type is TableColumn['type'] =>
-  type === 'string' || columnTypes.has(type);
+export const isColumnType = (type: string): type is TableColumn['type'] => columnTypes.has(type);
 
-function parseColumn(text: string): TableColumn {
+export function parseColumn(text: string): TableColumn {
   const [, plus = '', name = '', type = ''] = /^(\+?)([^:]+)(?::(\w+))?$/u.exec(text) ?? [];
   return {
     name,

@@ -1,6 +1,7 @@
 import type { KubeObject } from '../../codec/describe.js';
-import { listAt, textAt } from '../../codec/tree.js';
+import { textAt } from '../../codec/tree.js';
 import { builtInKinds } from '../built-in-kinds.js';
+import { findCondition } from './read-fields.js';
 import { type Cell, type TableColumn, tableOf } from './table.js';
 
 interface StatusLine {
@@ -32,8 +33,7 @@ function describeCell({ name, format, priority }: TableColumn, cell: Cell | unde
 
 /** The columns of a custom resource are in its definition, which is not read. Most of them show these fields. */
 function describeCustom({ tree, objectKind }: KubeObject): StatusLine {
-  const ready = listAt(tree, 'status', 'conditions').find((each) => textAt(each, 'type') === 'Ready');
-  const status = textAt(ready, 'status');
+  const status = textAt(findCondition(tree, 'Ready'), 'status');
   const parts = [textAt(tree, 'status', 'phase'), status && `ready ${status}`].filter(Boolean);
   return { text: parts.join(', ') || objectKind, severity: status === 'False' ? 'warning' : undefined };
 }

@@ -1,7 +1,7 @@
 /** Converts the fields that Kubernetes has moved or renamed on the way from a beta version to a later version. */
 
-import { isMap, type KubeMap, type KubeTree, listAt, mapAt, valueAt } from '../../codec/tree.js';
-import { changeAt, changeItems, removeAt, withoutMembers } from '../change-tree.js';
+import { type KubeMap, type KubeTree, listAt, mapAt, valueAt } from '../../codec/tree.js';
+import { changeAt, changeItems, changeMap, removeAt, withoutMembers } from '../change-tree.js';
 
 /** Returns other kinds and versions unchanged. */
 export function convertFields(
@@ -29,9 +29,6 @@ export function convertFields(
       return tree;
   }
 }
-
-const changeMap = (tree: KubeMap, path: readonly string[], change: (map: KubeMap) => KubeMap): KubeMap =>
-  changeAt(tree, path, (value) => (isMap(value) ? change(value) : value));
 
 const renameMember = (map: KubeMap, old: string, name: string): KubeMap =>
   new Map(Array.from(map, ([each, value]) => [each === old ? name : each, value]));

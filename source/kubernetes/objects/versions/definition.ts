@@ -1,5 +1,5 @@
 import { describeValue } from '../../codec/describe.js';
-import { listAt, textAt, valueAt } from '../../codec/tree.js';
+import { type KubeTree, listAt, textAt, valueAt } from '../../codec/tree.js';
 
 /** The part of a CustomResourceDefinition that decides which stored objects can be read. */
 export interface Definition {
@@ -20,8 +20,7 @@ export function parseDefinition(value: Uint8Array): Definition | undefined {
   const spec = object.tree.get('spec');
   const [group, plural] = [textAt(spec, 'group'), textAt(spec, 'names', 'plural')];
   const versions = listAt(spec, 'versions');
-  const toApiVersion = (version: (typeof versions)[number] | undefined): string =>
-    `${group}/${textAt(version, 'name')}`;
+  const toApiVersion = (version: KubeTree | undefined): string => `${group}/${textAt(version, 'name')}`;
   return versions.length === 0
     ? undefined
     : {
