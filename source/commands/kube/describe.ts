@@ -10,7 +10,6 @@ import { explainStoredForm } from '../../kubernetes/objects/conversion.js';
 import { type DescribedPart, describeObject } from '../../kubernetes/objects/describe-object.js';
 import { describeHelmHistory } from '../../kubernetes/objects/helm-history.js';
 import type { ObjectRange, ObjectSource } from '../../kubernetes/objects/object-source.js';
-import { ageSince } from '../../kubernetes/objects/tables/age.js';
 import {
   eventSource,
   eventTable,
@@ -19,6 +18,7 @@ import {
 } from '../../kubernetes/objects/tables/events.js';
 import { helmReleases } from '../../kubernetes/objects/tables/helm.js';
 import { isOfNetworkPlugin } from '../../kubernetes/objects/tables/network-plugins.js';
+import { ageSince } from '../../kubernetes/objects/tables/read-fields.js';
 import type { Invocation } from '../shared/command.js';
 import { kubectlStyle, tableText } from '../shared/output/table.js';
 import { linesText, write } from '../shared/output/write.js';

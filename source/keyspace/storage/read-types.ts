@@ -2,8 +2,12 @@ import { type ByteString, keyAfter, prefixEnd, rangeEnd, rangeStart } from '../.
 import { definitionsDirectory } from '../../kubernetes/codec/owners.js';
 import { isInternalDirectory } from '../../kubernetes/codec/registry-children.js';
 import type { Keyring } from '../../kubernetes/encryption/keyring.js';
-import { type Definition, parseDefinition } from '../../kubernetes/objects/versions/definition.js';
-import { isBuiltInDirectory, ReadableTypes } from '../../kubernetes/objects/versions/readable-types.js';
+import {
+  type Definition,
+  isBuiltInDirectory,
+  parseDefinition,
+  ReadableTypes,
+} from '../../kubernetes/objects/versions/readable-types.js';
 import { readRelease } from '../../kubernetes/objects/versions/release.js';
 import { surveyUsage, type UsagePorts } from '../search/usage.js';
 import { defaultSeparator } from '../tree/separator.js';

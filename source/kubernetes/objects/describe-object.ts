@@ -6,9 +6,8 @@ import { isList, isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt, valu
 import { explainAwaitedScheduler, findAwaitedScheduler } from './awaited-scheduler.js';
 import { apiVersionOf, type ObjectKind } from './kind.js';
 import { explainEnd } from './lost-container.js';
-import { ageSince } from './tables/age.js';
 import { isOfHelm } from './tables/helm.js';
-import { isSet, numberAt } from './tables/read-fields.js';
+import { ageSince, isSet, numberAt } from './tables/read-fields.js';
 import { tableOf } from './tables/table.js';
 
 export interface DescribedPart {

@@ -27,18 +27,16 @@ import {
   listGroups,
   resourceList,
 } from './discovery.js';
-import { openList } from './list-objects.js';
+import { openList, sendList } from './list-objects.js';
 import { LiveObjects } from './live-objects.js';
 import { ObjectFilter } from './object-filter.js';
-import { createListWriter, createTableWriter, type ObjectWriter } from './object-writer.js';
+import { createListWriter, createTableWriter, type ObjectWriter, parseRowObject } from './object-writer.js';
 import { findProblem } from './read-object.js';
 import { parseRoute, type Route } from './route.js';
 import { schemaDocument, schemaIndex } from './schemas.js';
-import { sendList } from './send-list.js';
 import { ServedHistory } from './served-history.js';
 import { ApiError, addWarning, notFound, statusJson } from './status.js';
 import { type KindAlias, listWebhookAliases, readBuiltInAliases } from './stored-versions.js';
-import { parseRowObject } from './table-response.js';
 import { addedEvent, errorEvent, initialEventsEnd, watchObjects } from './watch-objects.js';
 
 export interface ApiOptions {

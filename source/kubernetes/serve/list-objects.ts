@@ -1,10 +1,12 @@
+import type { ServerResponse } from 'node:http';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { KubeMap } from '../codec/tree.js';
 import type { ObjectRange, ObjectSource, StoredObject } from '../objects/object-source.js';
 import { type LiveObject, type LiveObjects, liveObjectsMax, type ObjectsNow } from './live-objects.js';
+import type { ObjectFilter } from './object-filter.js';
 import type { ObjectWriter } from './object-writer.js';
 import type { ServedHistory } from './served-history.js';
-import { ApiError } from './status.js';
+import { ApiError, addWarning } from './status.js';
 
 /** A client that names no limit gets all objects of a large kind in one response, written page by page. */
 export interface ListOptions {
@@ -20,7 +22,7 @@ export interface ListOptions {
 }
 
 /** The text of a list in parts. A failure before the first part leaves nothing written. */
-export type ListText = AsyncGenerator<string, void>;
+type ListText = AsyncGenerator<string, void>;
 
 export interface OpenedList {
   readonly text: ListText;
@@ -147,4 +149,50 @@ async function* writeAllPages(source: ObjectSource, options: ListOptions): ListT
     }
   }
   yield writer.tail;
+}
+
+/** This many characters of a list are held back, because warnings are headers and must precede it. */
+const heldMax = 8_000_000;
+
+/**
+ * Sends a list with the warnings of its filter. When a selector has met unreadable objects, the list fails as on an
+ * API server unless it can carry both a match and the warning.
+ */
+export async function sendList(
+  text: ListText,
+  filter: ObjectFilter,
+  response: ServerResponse,
+  signal: AbortSignal,
+): Promise<void> {
+  let held = '';
+  for (let next = await text.next(); next.done !== true; next = await text.next()) {
+    held += next.value;
+    if (held.length > heldMax || signal.aborted) {
+      break;
+    }
+  }
+  for (const warning of filter.warnings) {
+    addWarning(response, warning);
+  }
+  const warned = filter.failure;
+  if (warned !== undefined && !filter.hasMatch) {
+    throw warned;
+  }
+  response.setHeader('Content-Type', 'application/json');
+  response.write(held);
+  for await (const part of text) {
+    if (signal.aborted) {
+      return;
+    }
+    if (!response.write(part)) {
+      await new Promise<void>((resolve) => {
+        response.once('drain', resolve);
+        response.once('close', resolve);
+      });
+    }
+  }
+  if (warned === undefined && filter.failure !== undefined) {
+    throw filter.failure;
+  }
+  response.end();
 }

@@ -1,13 +1,13 @@
 import { type FieldSelection, mergeSelections, selectFields } from '../codec/field-selection.js';
 import { removeManagedFields } from '../codec/managed-fields.js';
 import { compactJson } from '../codec/print-json.js';
-import { type KubeMap, type KubeTree, valueAt } from '../codec/tree.js';
+import { type KubeMap, type KubeTree, mapAt, valueAt } from '../codec/tree.js';
 import { apiVersionOf, type ObjectKind } from '../objects/kind.js';
 import type { StoredObject } from '../objects/object-source.js';
+import { withStoredNames } from '../objects/served-form.js';
 import { type ObjectTable, tableOf } from '../objects/tables/table.js';
 import type { LiveObject } from './live-objects.js';
 import { readObject } from './read-object.js';
-import { type RowObject, tableHead, tableRow } from './table-response.js';
 
 /** Metadata that clients use of a row; what only the API server needs is left out. */
 const rowMetadata = selectFields(
@@ -132,4 +132,60 @@ export function createTableWriter(
     },
     tail: ']}',
   };
+}
+
+/** The part of an object that a client wants with each row. */
+export type RowObject = 'None' | 'Metadata' | 'Object';
+
+/** The parameter `includeObject`. */
+export function parseRowObject(text: string | null): RowObject {
+  return text === 'None' || text === 'Object' ? text : 'Metadata';
+}
+
+function rowObject(object: KubeMap, included: RowObject): KubeTree {
+  switch (included) {
+    case 'None':
+      return null;
+    case 'Object':
+      return object;
+    case 'Metadata':
+      return new Map<string, KubeTree>([
+        ['kind', 'PartialObjectMetadata'],
+        ['apiVersion', 'meta.k8s.io/v1'],
+        ['metadata', mapAt(object, 'metadata')],
+      ]);
+  }
+}
+
+function tableRow(
+  kind: ObjectKind,
+  table: ObjectTable,
+  object: KubeMap,
+  included: RowObject,
+  { nowMs, showsSecrets }: WriterOptions,
+): KubeTree {
+  return new Map<string, KubeTree>([
+    ['cells', table.cells(withStoredNames(kind, object), nowMs(), showsSecrets)],
+    ['object', rowObject(object, included)],
+  ]);
+}
+
+/** The columns as a client reads them; a response of a watch has them in its first event only. */
+function tableHead(table: ObjectTable, resourceVersion: string, hasColumns: boolean): Map<string, KubeTree> {
+  const columns = table.columns.map(
+    ({ name, type, format, description, priority }) =>
+      new Map<string, KubeTree>([
+        ['name', name],
+        ['type', type],
+        ['format', format],
+        ['description', description],
+        ['priority', priority],
+      ]),
+  );
+  return new Map<string, KubeTree>([
+    ['kind', 'Table'],
+    ['apiVersion', 'meta.k8s.io/v1'],
+    ['metadata', new Map([['resourceVersion', resourceVersion]])],
+    ['columnDefinitions', hasColumns ? columns : null],
+  ]);
 }

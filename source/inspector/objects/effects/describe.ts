@@ -15,7 +15,6 @@ import { EtcdObjects, placeOf } from '../../../kubernetes/objects/etcd-objects.j
 import { describeHelmHistory } from '../../../kubernetes/objects/helm-history.js';
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
 import { readStoredObject } from '../../../kubernetes/objects/read-stored-object.js';
-import { ageSince } from '../../../kubernetes/objects/tables/age.js';
 import {
   type EventSubject,
   eventSource,
@@ -24,6 +23,7 @@ import {
   readEventTimes,
 } from '../../../kubernetes/objects/tables/events.js';
 import { isOfHelm } from '../../../kubernetes/objects/tables/helm.js';
+import { ageSince } from '../../../kubernetes/objects/tables/read-fields.js';
 import { changeFeed } from '../../effects/change-feed.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';

@@ -1,9 +1,8 @@
 import { onlyKeys } from '../../codec/field-selection.js';
 import { maskedName } from '../../codec/mask.js';
 import { type KubeMap, listAt, mapAt, textAt, valueAt } from '../../codec/tree.js';
-import { ageOf, formatTableAge } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
-import { ageMsOf, isSet, numberAt } from './read-fields.js';
+import { ageMsOf, ageOf, formatTableAge, isSet, numberAt } from './read-fields.js';
 
 const serviceAccounts = defineTable({
   columns: 'Name, Secrets, Age',

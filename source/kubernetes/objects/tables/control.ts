@@ -1,8 +1,7 @@
 import { isBeingDeleted } from '../../codec/deletion.js';
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../codec/tree.js';
-import { ageOf, ageSince } from './age.js';
 import { type Cell, defineTable, nameOf, type ObjectTable } from './object-table.js';
-import { findCondition, isConditionTrue, isSet, joinSome, numberAt } from './read-fields.js';
+import { ageOf, ageSince, findCondition, isConditionTrue, isSet, joinSome, numberAt } from './read-fields.js';
 import { formatSelector } from './selector-text.js';
 
 const namespaces = defineTable({

@@ -4,7 +4,6 @@ import { isList, isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt } fro
 import { needsConversion } from '../conversion.js';
 import { type JsonPath, JsonPathError, parseJsonPath } from '../json-path.js';
 import { apiVersionOf, type ObjectKind } from '../kind.js';
-import { ageSince } from './age.js';
 import {
   type Cell,
   isColumnType,
@@ -14,7 +13,7 @@ import {
   type TableColumn,
   unconverted,
 } from './object-table.js';
-import { findCondition, isDeletionLate, numberAt } from './read-fields.js';
+import { ageSince, findCondition, isDeletionLate, numberAt } from './read-fields.js';
 
 interface CustomColumn {
   readonly column: TableColumn;

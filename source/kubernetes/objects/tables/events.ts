@@ -1,8 +1,7 @@
 import { messageAt, unmaskedMessageAt } from '../../codec/message.js';
 import { type KubeMap, textAt } from '../../codec/tree.js';
-import { ageSince } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
-import { numberAt } from './read-fields.js';
+import { ageSince, numberAt } from './read-fields.js';
 
 /** When something was seen, and how often. Events of the older and of the newer API keep it in different fields. */
 export interface EventTimes {

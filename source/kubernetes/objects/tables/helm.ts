@@ -3,9 +3,8 @@
 import { helmReleaseKind } from '../../codec/mask.js';
 import { textAt } from '../../codec/tree.js';
 import type { ObjectKind } from '../kind.js';
-import { ageSince } from './age.js';
 import { defineTable, nameOf } from './object-table.js';
-import { numberAt } from './read-fields.js';
+import { ageSince, numberAt } from './read-fields.js';
 
 const defineKind = (singular: string, shortName: string): ObjectKind => ({
   group: '',

@@ -1,7 +1,6 @@
 import { type KubeMap, listAt, textAt, textsAt, valueAt } from '../../codec/tree.js';
-import { ageOf } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
-import { ageMsOf, isSet, joinSome, numberAt } from './read-fields.js';
+import { ageMsOf, ageOf, isSet, joinSome, numberAt } from './read-fields.js';
 import { formatLabels, formatSelector } from './selector-text.js';
 
 /** Lists the addresses of a load balancer, and its name where it has no address. */

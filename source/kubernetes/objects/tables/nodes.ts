@@ -1,7 +1,6 @@
 import { type KubeMap, listAt, mapAt, textAt, valueAt } from '../../codec/tree.js';
-import { ageOf } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
-import { findCondition, isConditionTrue } from './read-fields.js';
+import { ageOf, findCondition, isConditionTrue } from './read-fields.js';
 
 const rolePrefix = 'node-role.kubernetes.io/';
 

@@ -1,9 +1,15 @@
 import { isBeingDeleted } from '../../codec/deletion.js';
-import { findSidecars } from '../../codec/sidecars.js';
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../codec/tree.js';
-import { ageOf, ageSince } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
-import { findCondition, findLateDeletionMs, isConditionTrue, isSet, numberAt } from './read-fields.js';
+import {
+  ageOf,
+  ageSince,
+  findCondition,
+  findLateDeletionMs,
+  isConditionTrue,
+  isSet,
+  numberAt,
+} from './read-fields.js';
 
 /** The state of a pod’s containers as a row shows it. */
 export interface PodSummary {
@@ -298,4 +304,13 @@ function tallyContainers(pod: KubeMap, tally: Tally): string | undefined {
     return 'Running';
   }
   return failure ?? (hasRunning ? 'NotReady' : status);
+}
+
+/** The names of the init containers that continue running. */
+function findSidecars(initContainers: readonly KubeTree[]): ReadonlySet<string> {
+  return new Set(
+    initContainers.flatMap((each) =>
+      textAt(each, 'restartPolicy') === 'Always' ? [textAt(each, 'name')] : [],
+    ),
+  );
 }

@@ -1,3 +1,4 @@
+import { formatAge, secondMs } from '../../../base/text/quantities.js';
 import { findValue, type KubeMap, type KubeTree, listAt, textAt } from '../../codec/tree.js';
 
 /** The number at the end of a path; 0 when there is none, as Kubernetes leaves out zeros. */
@@ -36,3 +37,14 @@ export function joinSome(texts: readonly string[], max: number, separator = ',')
   const more = texts.length - max;
   return texts.slice(0, max).join(separator) + (more > 0 ? ` + ${more} more...` : '');
 }
+
+/** As in an API server's tables, a time that is unreadable, or 2 s or more in the future, is `<invalid>`. */
+export const formatTableAge = (ms: number): string => (ms > -2 * secondMs ? formatAge(ms) : '<invalid>');
+
+/** The age of something that happened at `time`, which is RFC 3339. */
+export function ageSince(time: string, nowMs: number): string {
+  return time === '' ? '<unknown>' : formatTableAge(nowMs - Date.parse(time));
+}
+
+export const ageOf = (object: KubeMap, nowMs: number): string =>
+  ageSince(textAt(object, 'metadata', 'creationTimestamp'), nowMs);

@@ -1,8 +1,7 @@
 import { isBeingDeleted } from '../../codec/deletion.js';
 import { type KubeMap, listAt, mapAt, textAt, valueAt } from '../../codec/tree.js';
-import { ageOf } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
-import { isSet } from './read-fields.js';
+import { ageOf, isSet } from './read-fields.js';
 
 const accessModes: Readonly<Record<string, string>> = {
   ReadWriteOnce: 'RWO',

@@ -1,6 +1,5 @@
 import { needsConversion } from '../conversion.js';
 import type { ObjectKind } from '../kind.js';
-import { ageOf } from './age.js';
 import { configurationTables } from './configuration.js';
 import { controlTables } from './control.js';
 import { customResourceTable } from './custom-resources.js';
@@ -11,6 +10,7 @@ import { networkPluginTable } from './network-plugins.js';
 import { nodeTable } from './nodes.js';
 import { defineTable, nameOf, type ObjectTable, unconverted } from './object-table.js';
 import { podTable } from './pods.js';
+import { ageOf } from './read-fields.js';
 import { storageTables } from './storage.js';
 import { workloadTables } from './workloads.js';
 

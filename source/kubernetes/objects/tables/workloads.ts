@@ -1,8 +1,15 @@
 import { isBeingDeleted } from '../../codec/deletion.js';
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../codec/tree.js';
-import { ageOf, ageSince, formatTableAge } from './age.js';
 import { type Cell, defineTable, nameOf, type ObjectTable } from './object-table.js';
-import { isConditionTrue, isSet, joinSome, numberAt } from './read-fields.js';
+import {
+  ageOf,
+  ageSince,
+  formatTableAge,
+  isConditionTrue,
+  isSet,
+  joinSome,
+  numberAt,
+} from './read-fields.js';
 import { formatLabels, formatSelector } from './selector-text.js';
 
 /** The tables of everything that runs pods: deployments, jobs and their like. */

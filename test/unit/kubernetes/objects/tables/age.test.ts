@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ageSince, formatTableAge } from '../../../../../source/kubernetes/objects/tables/age.js';
+import { ageSince, formatTableAge } from '../../../../../source/kubernetes/objects/tables/read-fields.js';
 
 const minute = 60_000;
 const hour = 60 * minute;
