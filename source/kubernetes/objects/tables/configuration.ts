@@ -4,12 +4,6 @@ import { type KubeMap, listAt, mapAt, textAt, valueAt } from '../../codec/tree.j
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
 import { ageMsOf, ageOf, formatTableAge, isSet, numberAt } from './read-fields.js';
 
-const serviceAccounts = defineTable({
-  columns: 'Name, Secrets, Age',
-  reads: ['secrets.name'],
-  cells: (object, nowMs) => [nameOf(object), listAt(object, 'secrets').length, ageOf(object, nowMs)],
-});
-
 const roleBindings = defineTable({
   columns: 'Name, Role, Age, +Users, +Groups, +ServiceAccounts',
   reads: ['roleRef', 'subjects'],
@@ -64,12 +58,6 @@ function signingStatus(request: KubeMap): string {
   return `${verdict}${failed}${textAt(request, 'status', 'certificate') === '' ? '' : ',Issued'}`;
 }
 
-const clusterTrustBundles = defineTable({
-  columns: 'Name, SignerName',
-  reads: ['spec.signerName'],
-  cells: (object) => [nameOf(object), textAt(object, 'spec', 'signerName') || '<none>'],
-});
-
 const podCertificateRequests = defineTable({
   columns: 'Name, PodName, ServiceAccountName, NodeName, SignerName, State',
   reads: [
@@ -94,54 +82,54 @@ function podCertificateState(object: KubeMap): string {
   return types.findLast((type) => ['Issued', 'Denied', 'Failed'].includes(type)) ?? 'Pending';
 }
 
-const secrets = defineTable({
-  columns: 'Name, Type, Data, Age',
-  reads: ['type', `data.${onlyKeys}`],
-  cells: (object, nowMs) => [
-    nameOf(object),
-    textAt(object, 'type'),
-    mapAt(object, 'data').size - Number(mapAt(object, 'data').has(maskedName)),
-    ageOf(object, nowMs),
-  ],
-});
-
-const configMaps = defineTable({
-  columns: 'Name, Data, Age',
-  reads: [`data.${onlyKeys}`, `binaryData.${onlyKeys}`],
-  cells: (object, nowMs) => [
-    nameOf(object),
-    mapAt(object, 'data').size + mapAt(object, 'binaryData').size,
-    ageOf(object, nowMs),
-  ],
-});
-
-const priorityClasses = defineTable({
-  columns: 'Name, Value:integer, Global-Default:boolean, Age, PreemptionPolicy',
-  reads: ['value', 'globalDefault', 'preemptionPolicy'],
-  cells: (object, nowMs) => [
-    nameOf(object),
-    numberAt(object, 'value'),
-    valueAt(object, 'globalDefault') === true,
-    ageOf(object, nowMs),
-    textAt(object, 'preemptionPolicy'),
-  ],
-});
-
-const runtimeClasses = defineTable({
-  columns: 'Name, Handler, Age',
-  reads: ['handler'],
-  cells: (object, nowMs) => [nameOf(object), textAt(object, 'handler'), ageOf(object, nowMs)],
-});
-
 export const configurationTables: Readonly<Record<string, ObjectTable>> = {
-  '/configmaps': configMaps,
-  '/secrets': secrets,
-  '/serviceaccounts': serviceAccounts,
+  '/configmaps': defineTable({
+    columns: 'Name, Data, Age',
+    reads: [`data.${onlyKeys}`, `binaryData.${onlyKeys}`],
+    cells: (object, nowMs) => [
+      nameOf(object),
+      mapAt(object, 'data').size + mapAt(object, 'binaryData').size,
+      ageOf(object, nowMs),
+    ],
+  }),
+  '/secrets': defineTable({
+    columns: 'Name, Type, Data, Age',
+    reads: ['type', `data.${onlyKeys}`],
+    cells: (object, nowMs) => [
+      nameOf(object),
+      textAt(object, 'type'),
+      mapAt(object, 'data').size - Number(mapAt(object, 'data').has(maskedName)),
+      ageOf(object, nowMs),
+    ],
+  }),
+  '/serviceaccounts': defineTable({
+    columns: 'Name, Secrets, Age',
+    reads: ['secrets.name'],
+    cells: (object, nowMs) => [nameOf(object), listAt(object, 'secrets').length, ageOf(object, nowMs)],
+  }),
   'certificates.k8s.io/certificatesigningrequests': certificateSigningRequests,
-  'certificates.k8s.io/clustertrustbundles': clusterTrustBundles,
+  'certificates.k8s.io/clustertrustbundles': defineTable({
+    columns: 'Name, SignerName',
+    reads: ['spec.signerName'],
+    cells: (object) => [nameOf(object), textAt(object, 'spec', 'signerName') || '<none>'],
+  }),
   'certificates.k8s.io/podcertificaterequests': podCertificateRequests,
-  'node.k8s.io/runtimeclasses': runtimeClasses,
+  'node.k8s.io/runtimeclasses': defineTable({
+    columns: 'Name, Handler, Age',
+    reads: ['handler'],
+    cells: (object, nowMs) => [nameOf(object), textAt(object, 'handler'), ageOf(object, nowMs)],
+  }),
   'rbac.authorization.k8s.io/clusterrolebindings': roleBindings,
   'rbac.authorization.k8s.io/rolebindings': roleBindings,
-  'scheduling.k8s.io/priorityclasses': priorityClasses,
+  'scheduling.k8s.io/priorityclasses': defineTable({
+    columns: 'Name, Value:integer, Global-Default:boolean, Age, PreemptionPolicy',
+    reads: ['value', 'globalDefault', 'preemptionPolicy'],
+    cells: (object, nowMs) => [
+      nameOf(object),
+      numberAt(object, 'value'),
+      valueAt(object, 'globalDefault') === true,
+      ageOf(object, nowMs),
+      textAt(object, 'preemptionPolicy'),
+    ],
+  }),
 };

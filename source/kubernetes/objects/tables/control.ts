@@ -4,33 +4,6 @@ import { type Cell, defineTable, nameOf, type ObjectTable } from './object-table
 import { ageOf, ageSince, findCondition, isConditionTrue, isSet, joinSome, numberAt } from './read-fields.js';
 import { formatSelector } from './selector-text.js';
 
-const namespaces = defineTable({
-  columns: 'Name, Status, Age',
-  reads: ['status.phase'],
-  cells: (object, nowMs) => [nameOf(object), textAt(object, 'status', 'phase'), ageOf(object, nowMs)],
-});
-
-const leases = defineTable({
-  columns: 'Name, Holder, Age',
-  reads: ['spec.holderIdentity', 'spec.renewTime', 'spec.leaseDurationSeconds'],
-  cells: (lease, nowMs) => [nameOf(lease), textAt(lease, 'spec', 'holderIdentity'), ageOf(lease, nowMs)],
-  isHealthy: (lease, nowMs) => {
-    const renewed = textAt(lease, 'spec', 'renewTime');
-    const duration = numberAt(lease, 'spec', 'leaseDurationSeconds') * 1_000;
-    return renewed === '' || duration === 0 || nowMs - Date.parse(renewed) <= duration;
-  },
-});
-
-const leaseCandidates = defineTable({
-  columns: 'Name, LeaseName, BinaryVersion, EmulationVersion, Age',
-  reads: ['spec'],
-  cells: (object, nowMs) => [
-    nameOf(object),
-    ...['leaseName', 'binaryVersion', 'emulationVersion'].map((name) => textAt(object, 'spec', name)),
-    ageOf(object, nowMs),
-  ],
-});
-
 const resourceQuotas = defineTable({
   columns: 'Name, Request, Limit, Age',
   reads: ['status'],
@@ -143,31 +116,6 @@ const priorityLevels = defineTable({
   },
 });
 
-const storageVersions = defineTable({
-  columns: 'Name, CommonEncodingVersion, StorageVersions, Age',
-  reads: ['status'],
-  cells: (object, nowMs) => {
-    const versions = listAt(object, 'status', 'storageVersions').map(
-      (each) => `${textAt(each, 'apiServerID')}=${textAt(each, 'encodingVersion')}`,
-    );
-    return [
-      nameOf(object),
-      textAt(object, 'status', 'commonEncodingVersion') || '<unset>',
-      joinSome(versions, 3) || '<unset>',
-      ageOf(object, nowMs),
-    ];
-  },
-});
-
-const storageVersionMigrations = defineTable({
-  columns: 'Name, Resource',
-  reads: ['spec.resource'],
-  cells: (object) => [
-    nameOf(object),
-    ['resource', 'version', 'group'].map((name) => textAt(object, 'spec', 'resource', name)).join('.'),
-  ],
-});
-
 const resourceClaims = defineTable({
   columns: 'Name, State, Age',
   reads: ['status.allocation', 'status.reservedFor.name'],
@@ -184,32 +132,6 @@ function claimState(claim: KubeMap): string {
   ].join(',');
 }
 
-const resourceSlices = defineTable({
-  columns: 'Name, Node, Driver, Pool, Age',
-  reads: ['spec.nodeName', 'spec.driver', 'spec.pool'],
-  cells: (object, nowMs) => [
-    nameOf(object),
-    textAt(object, 'spec', 'nodeName'),
-    textAt(object, 'spec', 'driver'),
-    textAt(object, 'spec', 'pool', 'name'),
-    ageOf(object, nowMs),
-  ],
-});
-
-const deviceTaintRules = defineTable({
-  columns: 'Name, Key, Value, Effect, TimeAdded, Age',
-  reads: ['spec.taint'],
-  cells: (object, nowMs) => {
-    const added = textAt(object, 'spec', 'taint', 'timeAdded');
-    return [
-      nameOf(object),
-      ...['key', 'value', 'effect'].map((name) => textAt(object, 'spec', 'taint', name)),
-      added === '' ? '' : ageSince(added, nowMs),
-      ageOf(object, nowMs),
-    ];
-  },
-});
-
 /** Kinds for which the API server has no columns of its own: they show when an object was created. */
 const createdTable = defineTable({
   columns: 'Name, Created At:date',
@@ -219,7 +141,11 @@ const createdTable = defineTable({
 
 export const controlTables: Readonly<Record<string, ObjectTable>> = {
   '/limitranges': createdTable,
-  '/namespaces': namespaces,
+  '/namespaces': defineTable({
+    columns: 'Name, Status, Age',
+    reads: ['status.phase'],
+    cells: (object, nowMs) => [nameOf(object), textAt(object, 'status', 'phase'), ageOf(object, nowMs)],
+  }),
   '/resourcequotas': resourceQuotas,
   'admissionregistration.k8s.io/mutatingadmissionpolicies': admissionPolicies('Mutations', 'mutations'),
   'admissionregistration.k8s.io/mutatingadmissionpolicybindings': admissionPolicyBindings,
@@ -233,16 +159,76 @@ export const controlTables: Readonly<Record<string, ObjectTable>> = {
       createdTable.isHealthy(object, nowMs) && isConditionTrue(object, 'Established'),
   },
   'apiregistration.k8s.io/apiservices': apiServices,
-  'coordination.k8s.io/leasecandidates': leaseCandidates,
-  'coordination.k8s.io/leases': leases,
+  'coordination.k8s.io/leasecandidates': defineTable({
+    columns: 'Name, LeaseName, BinaryVersion, EmulationVersion, Age',
+    reads: ['spec'],
+    cells: (object, nowMs) => [
+      nameOf(object),
+      ...['leaseName', 'binaryVersion', 'emulationVersion'].map((name) => textAt(object, 'spec', name)),
+      ageOf(object, nowMs),
+    ],
+  }),
+  'coordination.k8s.io/leases': defineTable({
+    columns: 'Name, Holder, Age',
+    reads: ['spec.holderIdentity', 'spec.renewTime', 'spec.leaseDurationSeconds'],
+    cells: (lease, nowMs) => [nameOf(lease), textAt(lease, 'spec', 'holderIdentity'), ageOf(lease, nowMs)],
+    isHealthy: (lease, nowMs) => {
+      const renewed = textAt(lease, 'spec', 'renewTime');
+      const duration = numberAt(lease, 'spec', 'leaseDurationSeconds') * 1_000;
+      return renewed === '' || duration === 0 || nowMs - Date.parse(renewed) <= duration;
+    },
+  }),
   'flowcontrol.apiserver.k8s.io/flowschemas': flowSchemas,
   'flowcontrol.apiserver.k8s.io/prioritylevelconfigurations': priorityLevels,
-  'internal.apiserver.k8s.io/storageversions': storageVersions,
+  'internal.apiserver.k8s.io/storageversions': defineTable({
+    columns: 'Name, CommonEncodingVersion, StorageVersions, Age',
+    reads: ['status'],
+    cells: (object, nowMs) => {
+      const versions = listAt(object, 'status', 'storageVersions').map(
+        (each) => `${textAt(each, 'apiServerID')}=${textAt(each, 'encodingVersion')}`,
+      );
+      return [
+        nameOf(object),
+        textAt(object, 'status', 'commonEncodingVersion') || '<unset>',
+        joinSome(versions, 3) || '<unset>',
+        ageOf(object, nowMs),
+      ];
+    },
+  }),
   'rbac.authorization.k8s.io/clusterroles': createdTable,
   'rbac.authorization.k8s.io/roles': createdTable,
-  'resource.k8s.io/devicetaintrules': deviceTaintRules,
+  'resource.k8s.io/devicetaintrules': defineTable({
+    columns: 'Name, Key, Value, Effect, TimeAdded, Age',
+    reads: ['spec.taint'],
+    cells: (object, nowMs) => {
+      const added = textAt(object, 'spec', 'taint', 'timeAdded');
+      return [
+        nameOf(object),
+        ...['key', 'value', 'effect'].map((name) => textAt(object, 'spec', 'taint', name)),
+        added === '' ? '' : ageSince(added, nowMs),
+        ageOf(object, nowMs),
+      ];
+    },
+  }),
   'resource.k8s.io/resourceclaims': resourceClaims,
-  'resource.k8s.io/resourceslices': resourceSlices,
+  'resource.k8s.io/resourceslices': defineTable({
+    columns: 'Name, Node, Driver, Pool, Age',
+    reads: ['spec.nodeName', 'spec.driver', 'spec.pool'],
+    cells: (object, nowMs) => [
+      nameOf(object),
+      textAt(object, 'spec', 'nodeName'),
+      textAt(object, 'spec', 'driver'),
+      textAt(object, 'spec', 'pool', 'name'),
+      ageOf(object, nowMs),
+    ],
+  }),
   'storage.k8s.io/csistoragecapacities': createdTable,
-  'storagemigration.k8s.io/storageversionmigrations': storageVersionMigrations,
+  'storagemigration.k8s.io/storageversionmigrations': defineTable({
+    columns: 'Name, Resource',
+    reads: ['spec.resource'],
+    cells: (object) => [
+      nameOf(object),
+      ['resource', 'version', 'group'].map((name) => textAt(object, 'spec', 'resource', name)).join('.'),
+    ],
+  }),
 };

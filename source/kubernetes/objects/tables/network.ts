@@ -114,65 +114,57 @@ function ingressHosts(ingress: KubeMap): string {
   return shown.length === 0 ? '*' : `${shown.map(([, host]) => host).join(',')}${more}`;
 }
 
-const ingressClasses = defineTable({
-  columns: 'Name, Controller, Parameters, Age',
-  reads: ['spec'],
-  cells: (object, nowMs) => {
-    const parameters = valueAt(object, 'spec', 'parameters');
-    const group = textAt(parameters, 'apiGroup');
-    return [
-      nameOf(object),
-      textAt(object, 'spec', 'controller'),
-      isSet(parameters)
-        ? `${textAt(parameters, 'kind')}${group === '' ? '' : `.${group}`}/${textAt(parameters, 'name')}`
-        : '<none>',
-      ageOf(object, nowMs),
-    ];
-  },
-});
-
-const networkPolicies = defineTable({
-  columns: 'Name, Pod-Selector, Age',
-  reads: ['spec.podSelector'],
-  cells: (object, nowMs) => [
-    nameOf(object),
-    formatSelector(valueAt(object, 'spec', 'podSelector')) || '<none>',
-    ageOf(object, nowMs),
-  ],
-});
-
-const serviceCidrs = defineTable({
-  columns: 'Name, CIDRs, Age',
-  reads: ['spec.cidrs'],
-  cells: (object, nowMs) => [
-    nameOf(object),
-    textsAt(object, 'spec', 'cidrs').join(','),
-    ageOf(object, nowMs),
-  ],
-});
-
-const ipAddresses = defineTable({
-  columns: 'Name, ParentRef',
-  reads: ['spec.parentRef'],
-  cells: (object) => {
-    const parent = valueAt(object, 'spec', 'parentRef');
-    const [resource, group] = [textAt(parent, 'resource'), textAt(parent, 'group')];
-    const path = [
-      group === '' ? resource : `${resource}.${group}`,
-      textAt(parent, 'namespace'),
-      textAt(parent, 'name'),
-    ];
-    return [nameOf(object), isSet(parent) ? path.filter((part) => part !== '').join('/') : '<none>'];
-  },
-});
-
 export const networkTables: Readonly<Record<string, ObjectTable>> = {
   '/endpoints': endpoints,
   '/services': services,
   'discovery.k8s.io/endpointslices': endpointSlices,
-  'networking.k8s.io/ingressclasses': ingressClasses,
+  'networking.k8s.io/ingressclasses': defineTable({
+    columns: 'Name, Controller, Parameters, Age',
+    reads: ['spec'],
+    cells: (object, nowMs) => {
+      const parameters = valueAt(object, 'spec', 'parameters');
+      const group = textAt(parameters, 'apiGroup');
+      return [
+        nameOf(object),
+        textAt(object, 'spec', 'controller'),
+        isSet(parameters)
+          ? `${textAt(parameters, 'kind')}${group === '' ? '' : `.${group}`}/${textAt(parameters, 'name')}`
+          : '<none>',
+        ageOf(object, nowMs),
+      ];
+    },
+  }),
   'networking.k8s.io/ingresses': ingresses,
-  'networking.k8s.io/ipaddresses': ipAddresses,
-  'networking.k8s.io/networkpolicies': networkPolicies,
-  'networking.k8s.io/servicecidrs': serviceCidrs,
+  'networking.k8s.io/ipaddresses': defineTable({
+    columns: 'Name, ParentRef',
+    reads: ['spec.parentRef'],
+    cells: (object) => {
+      const parent = valueAt(object, 'spec', 'parentRef');
+      const [resource, group] = [textAt(parent, 'resource'), textAt(parent, 'group')];
+      const path = [
+        group === '' ? resource : `${resource}.${group}`,
+        textAt(parent, 'namespace'),
+        textAt(parent, 'name'),
+      ];
+      return [nameOf(object), isSet(parent) ? path.filter((part) => part !== '').join('/') : '<none>'];
+    },
+  }),
+  'networking.k8s.io/networkpolicies': defineTable({
+    columns: 'Name, Pod-Selector, Age',
+    reads: ['spec.podSelector'],
+    cells: (object, nowMs) => [
+      nameOf(object),
+      formatSelector(valueAt(object, 'spec', 'podSelector')) || '<none>',
+      ageOf(object, nowMs),
+    ],
+  }),
+  'networking.k8s.io/servicecidrs': defineTable({
+    columns: 'Name, CIDRs, Age',
+    reads: ['spec.cidrs'],
+    cells: (object, nowMs) => [
+      nameOf(object),
+      textsAt(object, 'spec', 'cidrs').join(','),
+      ageOf(object, nowMs),
+    ],
+  }),
 };

@@ -118,27 +118,6 @@ const storageClasses = defineTable({
   },
 });
 
-const volumeAttributesClasses = defineTable({
-  columns: 'Name, DriverName, Age',
-  reads: ['driverName'],
-  cells: (object, nowMs) => [nameOf(object), textAt(object, 'driverName'), ageOf(object, nowMs)],
-});
-
-const volumeAttachments = defineTable({
-  columns: 'Name, Attacher, PV, Node, Attached:boolean, Age',
-  reads: ['spec', 'status'],
-  cells: (object, nowMs) => [
-    nameOf(object),
-    textAt(object, 'spec', 'attacher'),
-    textAt(object, 'spec', 'source', 'persistentVolumeName'),
-    textAt(object, 'spec', 'nodeName'),
-    valueAt(object, 'status', 'attached') === true,
-    ageOf(object, nowMs),
-  ],
-  isHealthy: (object) =>
-    !isSet(valueAt(object, 'status', 'attachError')) && !isSet(valueAt(object, 'status', 'detachError')),
-});
-
 const csiNodes = defineTable({
   columns: 'Name, Drivers:integer, Age',
   reads: ['spec.drivers.name'],
@@ -171,6 +150,23 @@ export const storageTables: Readonly<Record<string, ObjectTable>> = {
   'storage.k8s.io/csidrivers': csiDrivers,
   'storage.k8s.io/csinodes': csiNodes,
   'storage.k8s.io/storageclasses': storageClasses,
-  'storage.k8s.io/volumeattachments': volumeAttachments,
-  'storage.k8s.io/volumeattributesclasses': volumeAttributesClasses,
+  'storage.k8s.io/volumeattachments': defineTable({
+    columns: 'Name, Attacher, PV, Node, Attached:boolean, Age',
+    reads: ['spec', 'status'],
+    cells: (object, nowMs) => [
+      nameOf(object),
+      textAt(object, 'spec', 'attacher'),
+      textAt(object, 'spec', 'source', 'persistentVolumeName'),
+      textAt(object, 'spec', 'nodeName'),
+      valueAt(object, 'status', 'attached') === true,
+      ageOf(object, nowMs),
+    ],
+    isHealthy: (object) =>
+      !isSet(valueAt(object, 'status', 'attachError')) && !isSet(valueAt(object, 'status', 'detachError')),
+  }),
+  'storage.k8s.io/volumeattributesclasses': defineTable({
+    columns: 'Name, DriverName, Age',
+    reads: ['driverName'],
+    cells: (object, nowMs) => [nameOf(object), textAt(object, 'driverName'), ageOf(object, nowMs)],
+  }),
 };

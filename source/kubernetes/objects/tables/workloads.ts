@@ -286,23 +286,6 @@ function formatMetric(metric: KubeTree, status: KubeTree | undefined): string {
   }
 }
 
-const podDisruptionBudgets = defineTable({
-  columns: 'Name, Min Available, Max Unavailable, Allowed Disruptions:integer, Age',
-  reads: ['spec.minAvailable', 'spec.maxUnavailable', 'status'],
-  cells: (object, nowMs) => {
-    const show = (value: KubeTree | undefined): string => (isSet(value) ? String(value) : 'N/A');
-    return [
-      nameOf(object),
-      show(valueAt(object, 'spec', 'minAvailable')),
-      show(valueAt(object, 'spec', 'maxUnavailable')),
-      numberAt(object, 'status', 'disruptionsAllowed'),
-      ageOf(object, nowMs),
-    ];
-  },
-  isHealthy: (object) =>
-    numberAt(object, 'status', 'currentHealthy') >= numberAt(object, 'status', 'desiredHealthy'),
-});
-
 export const workloadTables: Readonly<Record<string, ObjectTable>> = {
   '/podtemplates': podTemplates,
   '/replicationcontrollers': replicationControllers,
@@ -314,5 +297,20 @@ export const workloadTables: Readonly<Record<string, ObjectTable>> = {
   'autoscaling/horizontalpodautoscalers': horizontalPodAutoscalers,
   'batch/cronjobs': cronJobs,
   'batch/jobs': jobs,
-  'policy/poddisruptionbudgets': podDisruptionBudgets,
+  'policy/poddisruptionbudgets': defineTable({
+    columns: 'Name, Min Available, Max Unavailable, Allowed Disruptions:integer, Age',
+    reads: ['spec.minAvailable', 'spec.maxUnavailable', 'status'],
+    cells: (object, nowMs) => {
+      const show = (value: KubeTree | undefined): string => (isSet(value) ? String(value) : 'N/A');
+      return [
+        nameOf(object),
+        show(valueAt(object, 'spec', 'minAvailable')),
+        show(valueAt(object, 'spec', 'maxUnavailable')),
+        numberAt(object, 'status', 'disruptionsAllowed'),
+        ageOf(object, nowMs),
+      ];
+    },
+    isHealthy: (object) =>
+      numberAt(object, 'status', 'currentHealthy') >= numberAt(object, 'status', 'desiredHealthy'),
+  }),
 };
