@@ -3,8 +3,7 @@ import { type HostFiles, listNames, readText } from '../host-files.js';
 import type { Variables } from '../shell-words.js';
 import { parseEnvironmentFile } from '../systemd/environment-file.js';
 import { listDropIns, listUnitFiles, loadUnit } from '../systemd/read-unit.js';
-import { mayMatchWeekly } from './calendar.js';
-import { isRegularTimer } from './timer-schedule.js';
+import { isRegularCronSchedule, isRegularTimer } from './calendar.js';
 
 /** A job of cron or of a systemd timer. It can hold secrets. */
 export interface ScheduledJob {
@@ -66,16 +65,6 @@ function parseCrontab(text: string, owner?: string): ScheduledJob[] {
     });
   }
   return jobs;
-}
-
-function isRegularCronSchedule(schedule: string): boolean {
-  if (schedule.startsWith('@')) {
-    return /^@(?:hourly|daily|midnight|weekly)/u.test(schedule);
-  }
-  const [, , day = '', month = '', weekday = ''] = schedule.split(/\s+/u);
-  // If neither of the two fields begins with a star, either one starts the job.
-  const hasWeekday = !day.startsWith('*') && !weekday.startsWith('*');
-  return mayMatchWeekly([{ month, day: hasWeekday ? '*' : day }]);
 }
 
 async function listTimerJobs(host: HostFiles): Promise<readonly ScheduledJob[]> {

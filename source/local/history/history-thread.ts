@@ -1,18 +1,22 @@
+import { spawn } from 'node:child_process';
+import type { EventEmitter } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import type { ReadOptions } from '../../../node-core/offline/history/log-history.js';
-import type {
-  Failure,
-  FromThread,
-  HistoryCall,
-  ProgramCall,
-  ToThread,
+import {
+  type Failure,
+  type FromThread,
+  type HistoryCall,
+  type ProgramCall,
+  readerArgument,
+  type ToThread,
 } from '../../../node-core/offline/history/thread/messages.js';
 import { awaitOutcome, rebuildError } from '../../../node-core/offline/history/thread/outcome.js';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { lowerPriority } from '../../../node-core/shared/thread-priority.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
-import { type HistoryWorker, startHistoryProcess } from './history-process.js';
+import { findOwnProgram } from '../own-program.js';
 
 /** The program of the thread. The build sets it. Without a build, the thread loads the module. */
 declare const __ETCDSCOPE_HISTORY_WORKER__: string | undefined;
@@ -164,3 +168,33 @@ const explainCrash = (error: unknown): unknown =>
   errorCode(error) === 'ERR_WORKER_OUT_OF_MEMORY'
     ? new ExpectedError('the index of the WAL needs more than 2 GB of memory: ask for a shorter period')
     : error;
+
+/** The part of a `Worker` that a history uses. It emits `message`, `error` and `exit`. */
+interface HistoryWorker extends EventEmitter {
+  postMessage(message: ToThread): void;
+  ref(): void;
+  unref(): void;
+  terminate(): unknown;
+}
+
+/**
+ * Runs the program of the history's thread in a child process, which ends when this process does. After a thread has
+ * ended, the C library keeps 20 to 50 MB of its memory. A process also has a low priority for V8's compilers.
+ */
+function startHistoryProcess(): HistoryWorker {
+  const child = spawn(process.execPath, [...findOwnProgram(), readerArgument], {
+    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+    serialization: 'advanced',
+  });
+  if (child.pid !== undefined) {
+    lowerPriority(child.pid);
+  }
+  child.unref();
+  return Object.assign(child, {
+    // A process that did not start, or has ended, reports that by its events.
+    postMessage: (message: ToThread) => void (child.connected && child.send(message)),
+    ref: () => child.channel?.ref(),
+    unref: () => child.channel?.unref(),
+    terminate: () => child.pid !== undefined && child.kill('SIGKILL'),
+  });
+}

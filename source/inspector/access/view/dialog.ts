@@ -26,9 +26,7 @@ import {
   leaveBinding,
   userBindings,
 } from './bindings.js';
-import type { ListContent } from './content.js';
-import { leaseContent } from './leases.js';
-import { accountRow, userContent } from './users.js';
+import { accountRow, type ListContent, leaseContent, userContent } from './content.js';
 
 /** The lines below the list. Their number is fixed, so that the dialog does not jump when the cursor moves. */
 const detailRows = 6;

@@ -1,9 +1,84 @@
 import { span } from '../../../base/text/rows.js';
 import type { PaneContent, PaneModel, PaneSize } from '../../components/pane-model.js';
+import type { Binding } from '../../keymap/binding.js';
+import { listBindings } from '../../keymap/list-bindings.js';
+import type { Intent } from '../../state/intent.js';
 import type { OverviewEvent, OverviewState } from '../state.js';
-import { arrange, findOverviewSubject, listShown } from './arrange.js';
-import { overviewBindings } from './bindings.js';
+import { arrange, findOverviewSubject, findSelected, listShown } from './arrange.js';
+import { moveSideways, moveVertically } from './cursor.js';
+import { snapshotLink } from './links.js';
 import { itemLines, titleRow } from './tile.js';
+import { hasPodsTile } from './tiles/pods.js';
+
+const undeleteAnywhere: Intent = {
+  type: 'undelete-wanted',
+  key: '',
+  isDirectory: true,
+  deletedAt: undefined,
+  revision: undefined,
+  value: undefined,
+};
+
+export const overviewBindings: readonly Binding<OverviewState, OverviewEvent>[] = [
+  {
+    keys: ['return'],
+    action: 'overview.open',
+    description: 'show the selected finding, member, directory, node, pod, event or change in its pane',
+    hint: (state) => findSelected(state)?.link.hint,
+    run: (state) => [{ type: 'link-followed', intents: findSelected(state)?.link.intents ?? [] }],
+  },
+  {
+    keys: ['p'],
+    action: 'overview.tail-pods',
+    description: 'tail the changes of all pods, by workload',
+    hint: ({ kubernetes: { kind } }) => (kind === 'judged' || kind === 'reading' ? 'tail pods' : undefined),
+    isOffered: ({ kubernetes }) => hasPodsTile(kubernetes),
+    run: () => [{ type: 'link-followed', intents: [{ type: 'tail-pods' }] }],
+  },
+  {
+    keys: ['b'],
+    action: 'overview.snapshot',
+    changes: 'this-host',
+    target: 'none',
+    description: 'save a snapshot of the cluster to a new file',
+    hint: (state) => (state.selected?.tile === 'space' ? 'back up' : undefined),
+    isOffered: ({ file, evidence }) => file === undefined && evidence?.sqlStore === undefined,
+    run: () => [{ type: 'link-followed', intents: snapshotLink.intents }],
+  },
+  {
+    keys: ['u'],
+    action: 'overview.undelete',
+    changes: 'cluster',
+    target: 'none',
+    description: 'bring back the selected deletion or incident, or else choose from the recent incidents',
+    hint: (state) => findSelected(state)?.undelete && 'undelete',
+    isOffered: (state) => state.file === undefined || findSelected(state)?.undelete !== undefined,
+    run: (state) => [{ type: 'link-followed', intents: [findSelected(state)?.undelete ?? undeleteAnywhere] }],
+  },
+  {
+    keys: ['r'],
+    action: 'overview.refresh',
+    description: 'check again now, and measure again what fills the database',
+    hint: 'check again',
+    run: () => [{ type: 'refresh-wanted' }],
+  },
+  {
+    keys: ['left'],
+    action: 'overview.left',
+    description: 'to the tile on the left',
+    run: (state) => moveSideways(state, -1),
+  },
+  {
+    keys: ['right'],
+    action: 'overview.right',
+    description: 'to the tile on the right',
+    run: (state) => moveSideways(state, 1),
+  },
+  ...listBindings<OverviewState, number>('overview', { move: (by) => by }).map((binding) => ({
+    ...binding,
+    run: (state: OverviewState) => binding.run(state).flatMap((by) => moveVertically(state, by)),
+  })),
+];
 
 export const overviewPane: PaneModel<OverviewState, OverviewEvent> = {
   id: 'overview',

@@ -9,7 +9,7 @@ import {
   type OverviewState,
 } from '../../../../source/inspector/overview/state.js';
 import { arrange, findSelected, listShown } from '../../../../source/inspector/overview/view/arrange.js';
-import { overviewBindings } from '../../../../source/inspector/overview/view/bindings.js';
+import { overviewBindings } from '../../../../source/inspector/overview/view/pane.js';
 import { titleRow } from '../../../../source/inspector/overview/view/tile.js';
 import { initialUndelete, reduceUndelete } from '../../../../source/inspector/undelete/reduce.js';
 import type { LoggedChange } from '../../../../source/keyspace/watch/log-entry.js';

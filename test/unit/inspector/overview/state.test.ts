@@ -9,8 +9,7 @@ import {
   type OverviewState,
 } from '../../../../source/inspector/overview/state.js';
 import { arrange, type PlacedTile } from '../../../../source/inspector/overview/view/arrange.js';
-import { overviewBindings } from '../../../../source/inspector/overview/view/bindings.js';
-import { overviewContent } from '../../../../source/inspector/overview/view/pane.js';
+import { overviewBindings, overviewContent } from '../../../../source/inspector/overview/view/pane.js';
 import { toLoggedChange } from '../../../../source/keyspace/watch/logged-change.js';
 import { WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
 import { omitObjects } from '../../../../source/triage/collect/kubernetes/observe.js';
