@@ -28,24 +28,16 @@ export const reduceOverview: Reduce<OverviewState, OverviewEvent, OverviewEffect
     case 'file-changed':
       return step({ ...state, file: event.file });
     case 'history-reset':
+    case 'second-passed':
       return step(state);
     case 'connection-changed':
       return step(updateConnection(state, event.state.kind === 'down' ? event.state.sinceMs : undefined));
     case 'moment-chosen':
       return step({ ...state, isPast: event.moment !== undefined });
-    case 'second-passed':
-      return step(state);
-    case 'cluster-judged':
-      return measureIfDue(
-        dropOutdatedUsage({
-          ...state,
-          judge: event.judge,
-          evidence: event.evidence,
-          findings: event.findings,
-          chain: event.chain,
-          gaps: event.gaps,
-        }),
-      );
+    case 'cluster-judged': {
+      const { judge, evidence, findings, chain, gaps } = event;
+      return measureIfDue(dropOutdatedUsage({ ...state, judge, evidence, findings, chain, gaps }));
+    }
     case 'kubernetes-judged':
       return measureIfDue({ ...state, kubernetes: event.check });
     case 'repair-advised':

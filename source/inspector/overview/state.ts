@@ -80,6 +80,8 @@ interface ChosenItem {
   readonly subject: Subject | undefined;
 }
 
+type SelectedItem = { readonly tile: string; readonly key: string; readonly chosen?: ChosenItem | undefined };
+
 export interface OverviewState {
   /** Undefined until the first probe has ended. */
   readonly evidence: ClusterEvidence | undefined;
@@ -110,9 +112,7 @@ export interface OverviewState {
   /** True while the other panes show a past revision. */
   readonly isPast: boolean;
   /** The selected item. While it is undefined, the cursor follows the worst finding. */
-  readonly selected:
-    | { readonly tile: string; readonly key: string; readonly chosen?: ChosenItem | undefined }
-    | undefined;
+  readonly selected: SelectedItem | undefined;
   /** Undefined until the pane was shown. */
   readonly room: OverviewRoom | undefined;
   /** True once another pane has shown the size of the keys. */
@@ -127,12 +127,7 @@ export type OverviewEvent =
   | { readonly type: 'usage-outdated' }
   | { readonly type: 'usage-needed' }
   | { readonly type: 'overview-resized'; readonly room: OverviewRoom }
-  | {
-      readonly type: 'item-selected';
-      readonly tile: string;
-      readonly key: string;
-      readonly chosen?: ChosenItem | undefined;
-    }
+  | ({ readonly type: 'item-selected' } & SelectedItem)
   /** The intents lead to another pane. */
   | { readonly type: 'link-followed'; readonly intents: readonly Intent[] }
   | { readonly type: 'refresh-wanted' };

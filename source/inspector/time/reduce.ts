@@ -155,15 +155,6 @@ function watchSince({ revision }: Moment, newest: number): readonly Intent[] {
   ];
 }
 
-function applyFoundMoment(
-  state: TimeState,
-  { moment, newest }: Extract<TimeEvent, { type: 'moment-found' }>,
-): TimeStep {
-  return state.search?.use === 'log'
-    ? finishMomentSearch(state, watchSince(moment, newest))
-    : finishMomentSearch(state, [{ type: 'choose-moment', moment }]);
-}
-
 /** The panes show no guessed revision, because a key could be restored from it. */
 function applyCandidates(
   state: TimeState,
@@ -293,7 +284,9 @@ export const reduceTime: Reduce<TimeState, TimeEvent, TimeEffect> = (state, even
     case 'moment-wanted':
       return startMomentSearch(state, event.text, event.use);
     case 'moment-found':
-      return applyFoundMoment(state, event);
+      return state.search?.use === 'log'
+        ? finishMomentSearch(state, watchSince(event.moment, event.newest))
+        : finishMomentSearch(state, [{ type: 'choose-moment', moment: event.moment }]);
     case 'candidates-found':
       return applyCandidates(state, event);
     case 'moment-refused':

@@ -30,44 +30,34 @@ export function listChoices({
   // Any name in the directory of a namespace tells which one it is.
   const place = isDirectory ? likelyRegistryKey(`${key}x`) : findPlace(key, value);
   const namespace = isDirectory || place?.resource !== 'namespaces' ? place?.namespace : place.name;
-  const one: readonly UndeleteChoice[] = isDirectory
-    ? []
-    : [
-        {
-          // The log says when the key was deleted, so no search is needed.
-          target: { kind: 'key', key },
-          revision: deletedAt === undefined ? revision : deletedAt - 1,
-          name: keyText(toBytes(key)),
-        },
-      ];
-  const around: readonly UndeleteChoice[] =
-    namespace === undefined || place === undefined
-      ? []
-      : [
-          {
-            target: { kind: 'namespace', namespace, root: place.root },
-            revision,
-            name: `the namespace ${safeText(namespace)}, with all that was deleted in it`,
-          },
-        ];
-  return [
-    // A Namespace alone is empty.
-    ...(place?.resource === 'namespaces' ? [...around, ...one] : [...one, ...around]),
-    {
-      target: { kind: 'prefix', prefix: parent },
-      revision,
-      name: parent === '' ? 'all deleted keys' : `all that was deleted below ${keyText(toBytes(parent))}`,
-    },
-    ...(deletedAt === undefined
-      ? []
-      : [
-          {
-            target: { kind: 'deletion', revision: deletedAt, prefix: '' } as const,
-            revision: undefined,
-            name: `all that rev ${formatNumber(deletedAt)} deleted, anywhere`,
-          },
-        ]),
-  ];
+  const choices: UndeleteChoice[] = [];
+  if (!isDirectory) {
+    // The log says when the key was deleted, so no search is needed.
+    const before = deletedAt === undefined ? revision : deletedAt - 1;
+    choices.push({ target: { kind: 'key', key }, revision: before, name: keyText(toBytes(key)) });
+  }
+  if (namespace !== undefined && place !== undefined) {
+    const name = `the namespace ${safeText(namespace)}, with all that was deleted in it`;
+    choices.push({ target: { kind: 'namespace', namespace, root: place.root }, revision, name });
+  }
+  // A Namespace alone is empty, so it follows its contents.
+  if (place?.resource === 'namespaces') {
+    choices.reverse();
+  }
+  choices.push({
+    target: { kind: 'prefix', prefix: parent },
+    revision,
+    name: parent === '' ? 'all deleted keys' : `all that was deleted below ${keyText(toBytes(parent))}`,
+  });
+  if (deletedAt !== undefined) {
+    const name = `all that rev ${formatNumber(deletedAt)} deleted, anywhere`;
+    choices.push({
+      target: { kind: 'deletion', revision: deletedAt, prefix: '' },
+      revision: undefined,
+      name,
+    });
+  }
+  return choices;
 }
 
 export const toIncidentChoice = ({ incident, time, text }: IncidentMark, nowMs: number): UndeleteChoice => ({

@@ -204,10 +204,7 @@ function beginSearch(state: UndeleteState): UndeleteStep {
 /** Shows the result of the search, unless the operator has left it. */
 function showResult(
   state: UndeleteState,
-  event: Extract<
-    UndeleteEvent,
-    { type: 'search-progressed' | 'keys-found' | 'incidents-found' | 'cost-found' | 'search-failed' }
-  >,
+  event: Extract<UndeleteEvent, { choice: UndeleteChoice }>,
 ): UndeleteStep {
   const { choice } = event;
   if (state.dialog?.kind !== 'searching' || state.dialog.choice !== choice) {
@@ -246,24 +243,7 @@ function leaveDialog(state: UndeleteState): UndeleteStep {
   }
 }
 
-type ShownEvent = Exclude<
-  UndeleteEvent,
-  | SessionEvent
-  | {
-      readonly type:
-        | 'undelete-wanted'
-        | 'incident-wanted'
-        | 'incidents-read'
-        | 'cursor-moved'
-        | 'search-wanted'
-        | 'search-progressed'
-        | 'keys-found'
-        | 'incidents-found'
-        | 'cost-found'
-        | 'search-failed'
-        | 'dialog-left';
-    }
->;
+type ShownEvent = Exclude<UndeleteEvent, SessionEvent>;
 
 /** Handles what can be done with the keys that were found. */
 function reduceShown(state: UndeleteState, event: ShownEvent): UndeleteStep {
@@ -320,22 +300,15 @@ function reduceActions(state: UndeleteState, dialog: ShownDialog, event: ShownEv
 }
 
 function reportCopy(text: string | undefined, bytes: number): readonly Intent[] {
-  return text === undefined
-    ? [
-        {
-          type: 'notify',
-          tone: 'warning',
-          text: `Not copied: it has ${byteSize(bytes)}, too much for most terminals. Press s to save it as a file.`,
-        },
-      ]
-    : [
-        { type: 'copy', text },
-        {
-          type: 'notify',
-          tone: 'ok',
-          text: `Copied ${byteSize(bytes)} of YAML for kubectl apply -f - on this cluster.`,
-        },
-      ];
+  const size = byteSize(bytes);
+  if (text === undefined) {
+    const refusal = `Not copied: it has ${size}, too much for most terminals. Press s to save it as a file.`;
+    return [{ type: 'notify', tone: 'warning', text: refusal }];
+  }
+  return [
+    { type: 'copy', text },
+    { type: 'notify', tone: 'ok', text: `Copied ${size} of YAML for kubectl apply -f - on this cluster.` },
+  ];
 }
 
 function reduceNaming(

@@ -1,3 +1,4 @@
+import type { AccessChange } from '../../../actions/access/change.js';
 import type { Lease } from '../../../keyspace/leases/read-lease.js';
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
@@ -44,6 +45,13 @@ function createChangeBinding(
 
 const ask = (question: Question): AccessEvent => ({ type: 'question-asked', question });
 
+const changeLease =
+  (toChange: (id: bigint) => AccessChange) =>
+  (state: AccessState): AccessEvent | undefined => {
+    const lease = findSelectedLease(state);
+    return lease && { type: 'change-wanted', change: toChange(lease.id) };
+  };
+
 export const leaveBinding: AccessBinding = {
   keys: ['escape'],
   action: 'access.leave',
@@ -80,21 +88,11 @@ export const leaseBindings: readonly AccessBinding[] = [
   ),
   createChangeBinding(
     { keys: ['a'], action: 'access.renew', description: 'renew it once', hint: 'keep alive' },
-    (state) => {
-      const id = findSelectedLease(state)?.id;
-      return id === undefined
-        ? undefined
-        : { type: 'change-wanted', change: { kind: 'renew-lease', id, isRepeated: false } };
-    },
+    changeLease((id) => ({ kind: 'renew-lease', id, isRepeated: false })),
   ),
   createChangeBinding(
     { keys: ['x', 'delete'], action: 'access.revoke', description: 'revoke it', hint: 'revoke' },
-    (state) => {
-      const id = findSelectedLease(state)?.id;
-      return id === undefined
-        ? undefined
-        : { type: 'change-wanted', change: { kind: 'revoke-lease', id, bypasses: false } };
-    },
+    changeLease((id) => ({ kind: 'revoke-lease', id, bypasses: false })),
   ),
   ...commonBindings,
 ];

@@ -59,13 +59,9 @@ export function contextsDialog(state: ContextsState, size: PaneSize): ContextsDi
       return choosingView(dialog, state.facts?.contextName ?? '', size);
     case 'connecting':
       return {
-        title: titleOf(dialog.choice),
-        tone: 'plain',
-        lines: [
-          ...detailRows(dialog.choice, size.columns),
-          [],
+        ...choiceView(dialog.choice, size.columns, [
           [span('Connecting … The current session continues until that cluster responds.')],
-        ],
+        ]),
         bindings: [createLeaveBinding('stop')],
       };
     case 'permission':
@@ -99,8 +95,12 @@ const noCertificateText =
 
 const titleOf = ({ name }: ClusterChoice): Row => [span('Cluster '), span(name, 'plain', true)];
 
-const detailRows = ({ detail }: ClusterChoice, columns: number): readonly Row[] =>
-  paragraph(safeText(detail), columns, 'dim');
+/** Names the cluster above the lines. */
+const choiceView = (choice: ClusterChoice, columns: number, lines: readonly Row[]) => ({
+  title: titleOf(choice),
+  tone: 'plain' as const,
+  lines: [...paragraph(safeText(choice.detail), columns, 'dim'), [], ...lines],
+});
 
 const nameColumnsMax = 24;
 const sourceColumns = 12;
@@ -188,13 +188,7 @@ function userView(
   columns: number,
 ): ContextsDialogView {
   return {
-    title: titleOf(choice),
-    tone: 'plain',
-    lines: [
-      ...detailRows(choice, columns),
-      [],
-      ...paragraph('Type the name of an etcd user to log in.', columns),
-    ],
+    ...choiceView(choice, columns, paragraph('Type the name of an etcd user to log in.', columns)),
     prompt: { label: 'User:', text: typed },
     bindings: [createEnterBinding('next'), createLeaveBinding('cancel')],
   };
@@ -206,16 +200,12 @@ function passwordView(
   { choice, user, cause, typed }: Extract<ContextsDialog, { kind: 'password' }>,
   columns: number,
 ): ContextsDialogView {
+  const note =
+    cause === 'refused'
+      ? paragraph('The user or the password is wrong. Try again.', columns, 'warning')
+      : paragraph('The password is used to log in, and is not stored.', columns, 'dim');
   return {
-    title: titleOf(choice),
-    tone: 'plain',
-    lines: [
-      ...detailRows(choice, columns),
-      [],
-      ...(cause === 'refused'
-        ? paragraph('The user or the password is wrong. Try again.', columns, 'warning')
-        : paragraph('The password is used to log in, and is not stored.', columns, 'dim')),
-    ],
+    ...choiceView(choice, columns, note),
     prompt: {
       label: `Password of ${safeText(user)}:`,
       text: bullet.repeat(Array.from(typed).length),

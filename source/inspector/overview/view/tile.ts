@@ -80,6 +80,11 @@ export const textItem = (text: string, link: Link, room: ScreenRoom): Item => ({
   link,
 });
 
+/** A tile without figures. `text` says in a few words why. */
+export function unknownTile(tile: Pick<Tile, 'name' | 'link'>, text: string, ...items: Item[]): Tile {
+  return { ...tile, summary: { severity: 'unknown', text }, items };
+}
+
 export const titleRow = ({ title, summary }: Tile): Row => title ?? statementRow(summary);
 
 export const itemLines = (items: readonly Item[], selected: Item | undefined): readonly PaneLine[] =>

@@ -106,19 +106,14 @@ function judgeEtcd({ downSinceMs, evidence }: OverviewState, diagnosis: Overview
   const verdict = (found.severity === 'ok' && summarizeUnproven(diagnosis, evidence)) || found;
   const { severity } = verdict;
   const text = verdict === partlyChecked ? explainPartly(verdict, diagnosis, 'etcd') : verdict.text;
+  const subject = { name: 'etcd', label: nameStore(evidence) } as const;
   // The probe that finds out more takes until its timeout.
   if (downSinceMs !== undefined && severity !== 'critical') {
-    return {
-      name: 'etcd',
-      label: nameStore(evidence),
-      severity: 'critical',
-      text: `no response since ${clockTime(downSinceMs)}`,
-      findings: [],
-    };
+    const silence = `no response since ${clockTime(downSinceMs)}`;
+    return { ...subject, severity: 'critical', text: silence, findings: [] };
   }
   return {
-    name: 'etcd',
-    label: nameStore(evidence),
+    ...subject,
     severity,
     text: severity === 'ok' ? addPassed(text, findings) : text,
     findings,
@@ -189,19 +184,13 @@ function judgeFile(file: ShownFile): Judged {
       };
 }
 
-/** The first subject with the worst severity. Backups that this host does not know decide nothing. */
-function findWorst(all: readonly Judged[]): Judged | undefined {
-  return all
-    .filter(({ name, severity }) => name !== 'Backups' || isProblem(severity))
-    .toSorted((a, b) => severityOrder.indexOf(a.severity) - severityOrder.indexOf(b.severity))[0];
-}
-
 /** One verdict for all subjects. It names only the subjects to which it applies. */
 export function describeAll(all: readonly Judged[], diagnosis: Diagnosis): Required<Statement> {
-  const severity = findWorst(all)?.severity ?? 'unknown';
-  const alike = all.filter(
-    (each) => each.severity === severity && (each.name !== 'Backups' || isProblem(severity)),
-  );
+  // Backups that this host does not know decide nothing.
+  const deciding = all.filter((each) => each.name !== 'Backups' || isProblem(each.severity));
+  const severity =
+    severityOrder.find((level) => deciding.some((each) => each.severity === level)) ?? 'unknown';
+  const alike = deciding.filter((each) => each.severity === severity);
   const names = formatList(alike.map(({ name, label }) => label ?? subjectNames[name]));
   if (severity === 'ok' && alike.every(({ name }) => name === 'File')) {
     return { severity, text: 'a file' };

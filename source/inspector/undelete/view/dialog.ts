@@ -216,6 +216,12 @@ function choosingView(
   };
 }
 
+const listWarnings = (deletion: FoundDeletion): readonly Text[] => [
+  ...describeGap(deletion.found),
+  ...describeLacks(deletion),
+  ...describeRemarks(deletion.restoration),
+];
+
 /** Further lines are not shown, but are saved to the file. */
 const shownLinesMax = 2_000;
 
@@ -246,9 +252,7 @@ function shownView({ deletion, showsSecrets }: ShownDialog, isFile: boolean, col
       ...(canApply ? describeWays(deletion, isFile, columns) : []),
       ...(expiry === undefined ? [] : paragraph(`${expiry} ${advice}`, columns, 'warning')),
       ...describeSources(deletion).flatMap((text) => paragraph(text, columns)),
-      ...[...describeGap(found), ...describeLacks(deletion), ...describeRemarks(restoration)].flatMap(
-        (text) => warningRows(text, columns),
-      ),
+      ...listWarnings(deletion).flatMap((text) => warningRows(text, columns)),
       ...describeLeftOut(restoration).flatMap((text) =>
         paragraph(text, columns, unreadable.length > 0 ? 'warning' : 'dim'),
       ),
@@ -295,12 +299,9 @@ function nothingView(deletion: FoundDeletion, columns: number): UndeleteView {
     tone: 'plain',
     lines: [
       ...(!hasDeletions && (log === undefined || isWhole(deletion)) ? paragraph(text, columns) : []),
-      ...[
-        ...describeSources(deletion),
-        ...describeGap(found),
-        ...describeLacks(deletion),
-        ...describeRemarks(restoration),
-      ].flatMap((line) => warningRows(line, columns)),
+      ...[...describeSources(deletion), ...listWarnings(deletion)].flatMap((line) =>
+        warningRows(line, columns),
+      ),
       ...describeLeftOut(restoration).flatMap((line) => paragraph(line, columns, 'dim')),
     ],
     bindings: [createLeaveBinding('close')],

@@ -9,7 +9,7 @@ import { columnWidth } from '../../../components/table.js';
 import type { OverviewState } from '../../state.js';
 import { graphRows } from '../graph.js';
 import { linkToDirectory, watchLink } from '../links.js';
-import { type Tile, textItem } from '../tile.js';
+import { type Tile, textItem, unknownTile } from '../tile.js';
 
 export const rateWidth = 8;
 
@@ -27,11 +27,7 @@ export function busiestTile(state: OverviewState, room: ScreenRoom): Tile {
   const tile = { name: 'Busiest', link: watchLink };
   if (table === undefined) {
     const text = state.file ? 'a file does not change' : 'known while all keys are watched';
-    return {
-      ...tile,
-      summary: { severity: 'unknown', text: 'unknown' },
-      items: [textItem(text, watchLink, room)],
-    };
+    return unknownTile(tile, 'unknown', textItem(text, watchLink, room));
   }
   const rows = table.rows.slice(0, room.rows).map((row) => ({ ...row, label: keyText(toBytes(row.name)) }));
   const nameWidth = columnWidth(

@@ -86,19 +86,16 @@ function createItem(log: LatestChanges['log'], number: number, width: number): I
     hint: 'show it',
     intents: [{ type: 'select-change', number }, ...watchLink.intents],
   } as const;
+  const key = `${keyPrefix}${number}`;
   if (change !== undefined && isGap(change)) {
-    return { key: `${keyPrefix}${number}`, rows: [markRow(change, width)], link };
+    return { key, rows: [markRow(change, width)], link };
   }
-  return change?.kind === 'change'
-    ? {
-        key: `${keyPrefix}${number}`,
-        rows: [changeRow(change, width)],
-        link,
-        subject: { change, key: change.key },
-        undelete:
-          change.type === 'deleted' && !change.isBeforeBreak ? createUndeleteIntent(change) : undefined,
-      }
-    : undefined;
+  if (change?.kind !== 'change') {
+    return undefined;
+  }
+  const undelete =
+    change.type === 'deleted' && !change.isBeforeBreak ? createUndeleteIntent(change) : undefined;
+  return { key, rows: [changeRow(change, width)], link, subject: { change, key: change.key }, undelete };
 }
 
 function describeStream(state: OverviewState, hasItems: boolean): Statement {

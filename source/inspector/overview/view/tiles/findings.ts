@@ -48,19 +48,12 @@ export function findingsTile(state: OverviewState, room: ScreenRoom): Tile {
         ? entryRows(entry, state, { ...room, rows: Math.max(1, free + reserved) }, index === 0)
         : [];
     free -= rows.length - reserved;
-    return rows.length === 0
-      ? []
-      : [
-          {
-            key: entry.key,
-            rows,
-            link: entry.link,
-            subject: {
-              finding: entry.finding,
-              key: entry.finding && findFindingKey(entry.finding, state.kubernetes),
-            },
-          },
-        ];
+    if (rows.length === 0) {
+      return [];
+    }
+    const { key, link, finding } = entry;
+    const subject = { finding, key: finding && findFindingKey(finding, state.kubernetes) };
+    return [{ key, rows, link, subject }];
   });
   const summary = describeAll(judged, diagnosis);
   return {
@@ -186,13 +179,6 @@ function listUnchecked({ name, label = name, findings }: Judged): readonly Entry
   }
   const titles = [...new Set([first, ...unchecked].map(({ title }) => title))].join(', ');
   const text = `${unchecked.length} not checked: ${titles}`;
-  return [
-    {
-      key: `unchecked ${name}`,
-      label,
-      severity: 'unknown',
-      text,
-      link: { ...linkToTriage(first), hint: 'why' },
-    },
-  ];
+  const link = { ...linkToTriage(first), hint: 'why' };
+  return [{ key: `unchecked ${name}`, label, severity: 'unknown', text, link }];
 }

@@ -10,21 +10,17 @@ import { columnWidth } from '../../../components/table.js';
 import { type Filler, type OverviewState, weigh } from '../../state.js';
 import { gaugeRow } from '../graph.js';
 import { linkToDirectory, linkToUsage } from '../links.js';
-import { type Tile, textItem } from '../tile.js';
+import { type Tile, textItem, unknownTile } from '../tile.js';
 import { formatRate, measureRates, rateWidth } from './busiest.js';
 
 export function keysTile(state: OverviewState, room: ScreenRoom): Tile {
   const { usage } = state;
   const tile = { name: 'Keys', link: { hint: 'keys', intents: [{ type: 'focus', pane: 'keys' }] } } as const;
   if (usage.kind === 'failed') {
-    return {
-      ...tile,
-      summary: { severity: 'unknown', text: 'unknown' },
-      items: [textItem(usage.reason, linkToUsage(state), room)],
-    };
+    return unknownTile(tile, 'unknown', textItem(usage.reason, linkToUsage(state), room));
   }
   if (usage.kind !== 'measured') {
-    return { ...tile, summary: { severity: 'unknown', text: 'counting' }, items: [] };
+    return unknownTile(tile, 'counting');
   }
   const { fillers, isRestricted } = usage;
   const shown = fillers.slice(0, room.rows);

@@ -10,7 +10,7 @@ import { revisionRates } from '../../../state/summary.js';
 import type { OverviewState } from '../../state.js';
 import { graphRows } from '../graph.js';
 import { linkToMember } from '../links.js';
-import type { Statement, Tile } from '../tile.js';
+import { type Statement, type Tile, unknownTile } from '../tile.js';
 
 const graphs = [
   { label: 'writes', field: undefined, scaleMin: 10, format: perSecond },
@@ -39,11 +39,7 @@ export function loadTile({ evidence, file }: OverviewState, room: ScreenRoom): T
   );
   const tile = { name: 'Load', link: { ...linkToMember(busiest?.id), hint: 'graphs' } };
   if (file !== undefined || evidence === undefined) {
-    return {
-      ...tile,
-      summary: { severity: 'unknown', text: file ? 'none in a file' : 'measuring' },
-      items: [],
-    };
+    return unknownTile(tile, file ? 'none in a file' : 'measuring');
   }
   const columns = room.columns - labelWidth - figureWidth;
   // A member that joined later has fewer samples.

@@ -26,19 +26,17 @@ import type { ShownFile } from '../../../state/session.js';
 import type { OverviewState } from '../../state.js';
 import { graphRows } from '../graph.js';
 import { linkToMember } from '../links.js';
-import { type Item, type Statement, type Tile, textItem } from '../tile.js';
+import { type Item, type Statement, type Tile, textItem, unknownTile } from '../tile.js';
 
 export function membersTile(state: OverviewState, room: ScreenRoom): Tile {
   const { evidence, file } = state;
-  const link = linkToMember();
-  const explain = (text: string, reason: string): Tile => ({
-    name: 'Members',
-    summary: { severity: 'unknown', text },
-    link,
-    items: reason === '' ? [] : [textItem(reason, link, room)],
-  });
+  const tile = { name: 'Members', link: linkToMember() };
+  const explain = (text: string, reason: string) =>
+    unknownTile(tile, text, textItem(reason, tile.link, room));
   if (file !== undefined || evidence === undefined) {
-    return file === undefined ? explain('checking', '') : explain('not contacted', describeStored(file));
+    return file === undefined
+      ? unknownTile(tile, 'checking')
+      : explain('not contacted', describeStored(file));
   }
   if (evidence.sqlStore !== undefined) {
     return explain('none', `${evidence.sqlStore.name} keeps its keys in a database, and has no members`);
@@ -49,10 +47,9 @@ export function membersTile(state: OverviewState, room: ScreenRoom): Tile {
   }
   const versions = new Set(responding.map(({ status }) => safeText(status.version)));
   return {
-    name: 'Members',
+    ...tile,
     summary: summarizeMembers(evidence, state),
     note: versions.size === 0 ? undefined : `etcd ${[...versions].join(', ')}`,
-    link,
     items: [
       ...memberItems(evidence, state, room),
       ...raftItems(evidence, room.rows - evidence.members.length),

@@ -14,7 +14,7 @@ import type { Intent } from '../../../state/intent.js';
 import { isCutOff, type OverviewState } from '../../state.js';
 import { gaugeRow } from '../graph.js';
 import { type Link, linkToTriage } from '../links.js';
-import type { Item, Statement, Tile } from '../tile.js';
+import { type Item, type Statement, type Tile, unknownTile } from '../tile.js';
 
 /** An unhealthy object, or the pods of a workload. */
 interface Listed extends Omit<Item, 'rows'> {
@@ -36,7 +36,7 @@ export function podsTile({ kubernetes: check }: OverviewState, room: ScreenRoom)
   }
   if (check.kind !== 'judged' || check.root === undefined) {
     const text = check.kind === 'searching' ? 'checking' : check.kind === 'reading' ? 'counting' : 'unknown';
-    return { name: 'Pods', summary: { severity: 'unknown', text }, link: linkToTriage(undefined), items: [] };
+    return unknownTile({ name: 'Pods', link: linkToTriage(undefined) }, text);
   }
   const { root, findings } = check;
   const links = {
