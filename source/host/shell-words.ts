@@ -103,3 +103,11 @@ export const baseName = (path: string): string => path.slice(path.lastIndexOf('/
 
 /** `/etc/etcd/server.crt` → `/etc/etcd` */
 export const directoryOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/'))) || '/';
+
+export const parseVariables = (entries: readonly string[]): Variables =>
+  new Map(
+    entries.flatMap((entry) => {
+      const at = entry.indexOf('=');
+      return at > 0 ? [[entry.slice(0, at), entry.slice(at + 1)] as const] : [];
+    }),
+  );

@@ -1,5 +1,5 @@
-import { type ChildProcessByStdio, spawn } from 'node:child_process';
-import type { Readable, Writable } from 'node:stream';
+import { spawn } from 'node:child_process';
+import type { Writable } from 'node:stream';
 import { readEnvironment } from '../base/current-run.js';
 import { findOwnProgram } from './own-program.js';
 
@@ -45,19 +45,36 @@ export function spawnNode(flags: NodeFlags, variables: Readonly<Record<string, s
   });
   // A process that has ended reads nothing. `ended` says why it did.
   child.stdin.on('error', () => undefined);
-  const log = new LogTail(child);
+  let logTail = '';
+  let onLogged: (() => void) | undefined;
+  // The pipe is always read, so that the member never has to wait.
+  child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
+    logTail = (logTail + chunk).slice(-keptLogCharacters);
+    onLogged?.();
+  });
+  const describeLastLine = (): string => {
+    const line = logTail.trimEnd().split('\n').at(-1) ?? '';
+    return line === '' ? '' : `; its last log line: ${line.slice(0, shownLineCharacters)}`;
+  };
   const ended = new Promise<string>((resolve) => {
     child.once('error', (error) => resolve(`could not be started: ${error.message}`));
     // Unlike at `exit`, the whole log was read by then.
-    child.once('close', (code, signal) => resolve(`exited (${code ?? signal})${log.describeLastLine()}`));
+    child.once('close', (code, signal) => resolve(`exited (${code ?? signal})${describeLastLine()}`));
   });
   return {
     pid: child.pid,
     stdin: child.stdin,
     ended,
     exitCode: () => child.exitCode,
-    onceLogged: (text, act) => log.onceLogged(text, act),
-    describeLastLine: () => log.describeLastLine(),
+    onceLogged: (text, act) => {
+      onLogged = () => {
+        if (logTail.includes(text)) {
+          onLogged = undefined;
+          act();
+        }
+      };
+    },
+    describeLastLine,
     signal: (name) => {
       child.kill(name);
     },
@@ -86,31 +103,4 @@ function listFlags({ name, dataDirectory, clientUrl, peerUrl, cluster, more = []
 /** The operator's `ETCD_` variables are meant for another member, and etcd reads them as flags. */
 function environmentWithoutEtcd(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(readEnvironment()).filter(([name]) => !name.startsWith('ETCD_')));
-}
-
-/** The newest part of a member's log. The pipe is always read, so that the member never has to wait. */
-class LogTail {
-  #text = '';
-  #onText: () => void = () => undefined;
-
-  constructor({ stderr }: ChildProcessByStdio<Writable, null, Readable>) {
-    stderr.setEncoding('utf8').on('data', (chunk: string) => {
-      this.#text = (this.#text + chunk).slice(-keptLogCharacters);
-      this.#onText();
-    });
-  }
-
-  onceLogged(text: string, act: () => void): void {
-    this.#onText = () => {
-      if (this.#text.includes(text)) {
-        this.#onText = () => undefined;
-        act();
-      }
-    };
-  }
-
-  describeLastLine(): string {
-    const line = this.#text.trimEnd().split('\n').at(-1) ?? '';
-    return line === '' ? '' : `; its last log line: ${line.slice(0, shownLineCharacters)}`;
-  }
 }

@@ -1,24 +1,19 @@
 import { type HostFiles, listNames } from '../host-files.js';
 import type { LogSource } from '../logs/log-source.js';
-import { parseVariables } from '../processes/running-program.js';
+import { parseVariables } from '../shell-words.js';
 import type { Container, PublishedPort } from './container.js';
 import { entriesAt, isMountingPlugin, itemsAt, readJson, textAt, textsAt, valueAt } from './records.js';
 
 /** Lists the containers of Docker and Compose, without the containers of Kubernetes pods. */
 export async function* listDockerContainers(host: HostFiles): AsyncIterable<Container> {
   const configured = textAt(await readJson(host, '/etc/docker/daemon.json'), 'data-root');
-  for (const root of configured
-    ? [configured]
-    : ['/var/lib/docker', '/var/snap/docker/common/var-lib-docker']) {
+  const roots = configured ? [configured] : ['/var/lib/docker', '/var/snap/docker/common/var-lib-docker'];
+  for (const root of roots) {
     for (const id of await listNames(host, `${root}/containers`)) {
-      const config = await readJson(host, `${root}/containers/${id}/config.v2.json`);
+      const read = (name: string) => readJson(host, `${root}/containers/${id}/${name}`);
+      const config = await read('config.v2.json');
       if (config !== undefined && textAt(config, 'Config', 'Labels', 'io.kubernetes.pod.uid') === '') {
-        yield parseContainer(
-          root,
-          id,
-          config,
-          await readJson(host, `${root}/containers/${id}/hostconfig.json`),
-        );
+        yield parseContainer(root, id, config, await read('hostconfig.json'));
       }
     }
   }

@@ -87,12 +87,8 @@ async function readConfig(
     const { DatabaseSync } = process.getBuiltinModule('node:sqlite');
     const database = new DatabaseSync(await host.actualPath(path), { readOnly: true });
     try {
-      return textAt(
-        {
-          ...database.prepare(`SELECT CAST(JSON AS TEXT) AS text FROM ${rows[bucket]} = ?`).get(id),
-        },
-        'text',
-      );
+      const row = database.prepare(`SELECT CAST(JSON AS TEXT) AS text FROM ${rows[bucket]} = ?`).get(id);
+      return textAt({ ...row }, 'text');
     } finally {
       database.close();
     }

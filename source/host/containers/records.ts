@@ -4,8 +4,8 @@ import { Bucket, type Database, openDatabase } from '../../../node-core/formats/
 import { findBucketAt, findValueAt } from '../../../node-core/formats/bbolt/tree.js';
 import { tryRead } from '../failed-reads.js';
 import { type HostFiles, readText } from '../host-files.js';
-import { parseVariables } from '../processes/running-program.js';
 import { withFile } from '../read-file.js';
+import { parseVariables } from '../shell-words.js';
 
 export function parseJson(text: string): unknown {
   try {

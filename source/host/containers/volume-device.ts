@@ -22,11 +22,9 @@ const readDevice = oncePerHost(async (host, point: string): Promise<PlannedMount
   const podman = docker === undefined ? await readPodmanVolume(host, point) : undefined;
   const read = (ofDocker: string, ofPodman: string) =>
     textAt(docker, ofDocker) || textAt(podman, 'volumeOptions', ofPodman);
-  const [device, type, options] = [
-    read('MountDevice', 'device'),
-    read('MountType', 'type'),
-    read('MountOpts', 'o'),
-  ];
+  const device = read('MountDevice', 'device');
+  const type = read('MountType', 'type');
+  const options = read('MountOpts', 'o');
   if (device === '') {
     return undefined;
   }

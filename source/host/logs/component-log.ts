@@ -9,6 +9,8 @@ export interface ComponentLog extends Omit<Log, 'parts'> {
   readonly runs: readonly Run[];
 }
 
+const splitIntoRuns = ({ parts, ...rest }: Log): ComponentLog => ({ runs: findRuns({ parts }), ...rest });
+
 /**
  * Reads the last runs of a static pod of Kubernetes. More bytes are read of the API server, because it logs the most.
  */
@@ -18,19 +20,15 @@ export async function readComponentRuns(
   count: number,
 ): Promise<ComponentLog> {
   const bytes = (program === 'kube-apiserver' ? 256 : 64) * 1024;
-  const { parts, ...rest } = await readPodLog(host, { program, runs: count, bytes });
-  return { runs: findRuns({ parts }), ...rest };
+  return splitIntoRuns(await readPodLog(host, { program, runs: count, bytes }));
 }
 
 /** @param unit the unit that runs the program, if it is no static pod */
 export const readComponentLog = oncePerHost<[program: string, unit?: string | undefined], ComponentLog>(
-  async (host, program, unit) => {
-    if (unit === undefined) {
-      return readComponentRuns(host, program, 2);
-    }
-    const { parts, ...rest } = await readUnitJournal(host, unit);
-    return { runs: findRuns({ parts }), ...rest };
-  },
+  async (host, program, unit) =>
+    unit === undefined
+      ? readComponentRuns(host, program, 2)
+      : splitIntoRuns(await readUnitJournal(host, unit)),
   (program, unit) => `${program} ${unit}`,
 );
 

@@ -18,19 +18,14 @@ type Lines = Pick<LogPart, 'lines' | 'isCut'>;
 /** Reads about `bytes` of a file's end. If that is inside a Go trace, it reads around the trace's head instead. */
 export async function readLogFile(host: HostFiles, path: string, bytes = usualBytes): Promise<Log> {
   try {
-    const { lines, isCut } = await readLastLines(host, path, bytes);
+    const end = await readWithRotated(host, path, bytes);
+    const { lines, isCut } = unwrapLines(end, end.length >= bytes);
     const isLost = isCut && lacksTraceHead(lines);
     const head = isLost ? cutAtTraceHead(await readWithRotated(host, path, traceBytesMax), bytes) : undefined;
     return { parts: [{ source: path, ...(head ?? { lines, isCut }) }] };
   } catch (error) {
     return reportFailure(path, error);
   }
-}
-
-/** Reads about `bytes` of a file's end. Rejects with the errors of `node:fs`. */
-async function readLastLines(host: HostFiles, path: string, bytes: number): Promise<Lines> {
-  const end = await readWithRotated(host, path, bytes);
-  return unwrapLines(end, end.length >= bytes);
 }
 
 /** The wall time of a file's last change; 0 if it cannot be read. */

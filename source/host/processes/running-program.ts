@@ -9,7 +9,7 @@ import { findProcesses, readKernelFile } from '../kernel-files.js';
 import { findMountOf, parseMountInfo } from '../mount-tables.js';
 import { isWithin } from '../resolve-links.js';
 import { type Settings, settingsFromArguments, settingsFromVariables } from '../settings.js';
-import type { Variables } from '../shell-words.js';
+import { parseVariables, type Variables } from '../shell-words.js';
 
 /** Its texts can hold secrets. */
 export interface RunningProgram {
@@ -69,14 +69,6 @@ export async function listRunningPrograms(host: HostFiles, name: string): Promis
   return programs;
 }
 
-export const parseVariables = (entries: readonly string[]): Variables =>
-  new Map(
-    entries.flatMap((entry) => {
-      const at = entry.indexOf('=');
-      return at > 0 ? [[entry.slice(0, at), entry.slice(at + 1)] as const] : [];
-    }),
-  );
-
 const readLink = (path: string): Promise<string | undefined> => tryRead(path, () => readlink(path));
 
 /** The entry of a process that has the namespaces of the inspected host. */
@@ -87,7 +79,7 @@ const toAbsolute = async (entry: string, path: string): Promise<string> =>
 
 async function guessOnHost(entry: string, path: string): Promise<string | undefined> {
   const inside = posix.resolve(await toAbsolute(entry, path));
-  const mounted = await listMountedPaths(inside, entry, locateHostEntry(posix.dirname(entry)));
+  const mounted = await listMountedPaths(inside, entry);
   return mounted.includes(inside) ? inside : mounted[0];
 }
 
@@ -97,35 +89,30 @@ async function locateOnHost(
   files: HostFiles,
   path: string,
 ): Promise<string | undefined> {
-  const proc = posix.dirname(entry);
   const throughProcess = await files.actualPath(await toAbsolute(entry, path));
   const identity = await identify(throughProcess);
   if (identity === undefined) {
     return undefined;
   }
   const inside = posix.join('/', posix.relative(`${entry}/root`, throughProcess));
-  for (const outside of [inside, ...(await listMountedPaths(inside, entry, locateHostEntry(proc)))]) {
+  for (const outside of [inside, ...(await listMountedPaths(inside, entry))]) {
     if ((await identify(await host.actualPath(outside))) === identity) {
       return outside;
     }
   }
   // Below `ETCDSCOPE_ROOT`, the link `root` would be resolved to the root of the host.
-  return proc === '/proc' ? throughProcess : undefined;
+  return posix.dirname(entry) === '/proc' ? throughProcess : undefined;
 }
 
 /** Lists the paths at which the host has mounted the same part of the same file system. */
-async function listMountedPaths(
-  inside: string,
-  entry: string,
-  hostEntry: string,
-): Promise<readonly string[]> {
+async function listMountedPaths(inside: string, entry: string): Promise<readonly string[]> {
   const readMounts = async (at: string) => parseMountInfo(await readKernelFile(`${at}/mountinfo`));
   const mount = findMountOf(inside, await readMounts(entry));
   if (mount === undefined) {
     return [];
   }
   const path = posix.join(mount.subtree, posix.relative(mount.point, inside));
-  return (await readMounts(hostEntry))
+  return (await readMounts(locateHostEntry(posix.dirname(entry))))
     .filter(({ number, subtree }) => number === mount.number && isWithin(path, subtree))
     .map(({ point, subtree }) => posix.join(point, posix.relative(subtree, path)));
 }

@@ -1,4 +1,4 @@
-import { splitWords, type Variables } from '../shell-words.js';
+import { parseVariables, splitWords, type Variables } from '../shell-words.js';
 
 /** The settings of a `.service` unit that decide how its program runs. */
 export interface ServiceUnit {
@@ -34,7 +34,7 @@ export function parseServiceUnit(unitName: string, texts: readonly string[], hos
   return {
     execStart: listCommands('ExecStart')[0],
     commands: ['ExecStartPre', 'ExecStart', 'ExecStartPost'].flatMap(listCommands),
-    environment: new Map(assignments.flatMap((text) => parseAssignment(expand(text)))),
+    environment: parseVariables(assignments.map(expand)),
     environmentFiles: collectValues(settings, 'EnvironmentFile').map((path) =>
       expand(path.replace(/^-/u, '')),
     ),
@@ -89,11 +89,6 @@ function joinLines(text: string): readonly string[] {
 export function collectValues(settings: readonly UnitSetting[], key: string): readonly string[] {
   const values = settings.filter(([name]) => name === key).map(([, value]) => value);
   return values.slice(values.lastIndexOf('') + 1);
-}
-
-function parseAssignment(text: string): readonly (readonly [string, string])[] {
-  const at = text.indexOf('=');
-  return at > 0 ? [[text.slice(0, at), text.slice(at + 1)]] : [];
 }
 
 /** Replaces the specifiers for the names of the unit and the host, and for the state directory. Others stay. */

@@ -74,9 +74,11 @@ async function writePast(client: EtcdClient, past: Script): Promise<void> {
   await flush();
 }
 
+const rangeOf = (prefix: string) => ({ key: toBytes(prefix), rangeEnd: toBytes(prefixEnd(prefix)) });
+
 /** Users may have written there, too. */
 async function removeOwnObjects(client: EtcdClient, prefix: string): Promise<void> {
-  const { kvs } = await client.kv.range({ key: toBytes(prefix), rangeEnd: toBytes(prefixEnd(prefix)) });
+  const { kvs } = await client.kv.range(rangeOf(prefix));
   const own = kvs.filter(({ key, value }) => hasDemoUid(key, value));
   await Promise.all(own.map(({ key }) => client.kv.deleteRange({ key })));
 }
@@ -107,10 +109,7 @@ async function keepLeaseAlive(client: EtcdClient, id: bigint, signal: AbortSigna
 
 /** Watches each resource, and lists the resources in waves on all members, so that the graphs of the load have something to show. */
 async function readLikeApiServer(client: EtcdClient, signal: AbortSignal): Promise<void> {
-  const ranges = readPrefixes.map((prefix) => ({
-    key: toBytes(prefix),
-    rangeEnd: toBytes(prefixEnd(prefix)),
-  }));
+  const ranges = readPrefixes.map(rangeOf);
   for (const range of ranges) {
     client.watch({ ...range, signal }, () => {});
   }

@@ -10,8 +10,6 @@ import { EtcdError } from '../../etcd/client/errors.js';
 import type { OpenedHistory } from '../../keyspace/history/log/open-history.js';
 import { HistoryThread, idleMs } from './history-thread.js';
 
-type Result<Method extends keyof LogHistory> = Awaited<ReturnType<LogHistory[Method]>>;
-
 /** The pages of keys pass through the program's thread. A million keys would grow its heap by 200 MB. */
 const manyKeys = 100_000;
 
@@ -49,16 +47,16 @@ export class ThreadedHistory implements OpenedHistory {
   }
 
   readonly reach: LogHistory['reach'] = (revision, options) =>
-    this.#call<Result<'reach'>>({ method: 'reach', revision }, options);
+    this.#call({ method: 'reach', revision }, options);
 
   readonly range: LogHistory['range'] = (request, options) =>
-    this.#call<Result<'range'>>({ method: 'range', request }, options);
+    this.#call({ method: 'range', request }, options);
 
   readonly changes: LogHistory['changes'] = (request, options) =>
-    this.#call<Result<'changes'>>({ method: 'changes', request }, options);
+    this.#call({ method: 'changes', request }, options);
 
   readonly marks: LogHistory['marks'] = (revision, options) =>
-    this.#call<Result<'marks'>>({ method: 'marks', revision }, options);
+    this.#call({ method: 'marks', revision }, options);
 
   async close(): Promise<void> {
     this.#isClosed = true;

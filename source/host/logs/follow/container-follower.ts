@@ -38,17 +38,11 @@ export async function listRunFiles(host: HostFiles, directory: string): Promise<
     names.map(async (name) => {
       const path = `${directory}/${name}`;
       const stats = await unlessGone(statFile(host, path));
-      return stats?.isFile() === true
-        ? [
-            {
-              path,
-              restarts: Number.parseInt(name, 10),
-              inode: stats.ino,
-              size: stats.size,
-              writtenMs: stats.mtimeMs,
-            },
-          ]
-        : [];
+      if (stats?.isFile() !== true) {
+        return [];
+      }
+      const { ino: inode, size, mtimeMs: writtenMs } = stats;
+      return [{ path, restarts: Number.parseInt(name, 10), inode, size, writtenMs }];
     }),
   );
   return files.flat().toSorted((one, other) => one.restarts - other.restarts);
