@@ -17,7 +17,7 @@ import { selectUnhealthy } from '../../kubernetes/objects/unhealthy.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { showsManagedFields } from '../shared/output/stored-value.js';
 import { parseTextFlag } from '../shared/text-flag.js';
-import { parseOutputForm, parsePath } from './output-form.js';
+import { checkSyntax, parseOutputForm, parsePath } from './output-form.js';
 import type { ObjectPrinter, PrintOptions } from './printers.js';
 import { parseTargets, type Targets } from './targets.js';
 
@@ -79,12 +79,12 @@ export const parseNamespace = (flags: FlagValues): string | undefined =>
 /** @throws UsageError */
 export function parseLabels(flags: FlagValues): Selector | undefined {
   const labels = parseTextFlag(flags, 'selector');
-  return labels === undefined ? undefined : checkSelector(() => parseLabelSelector(labels));
+  return labels === undefined ? undefined : checkSyntax(SelectorError, () => parseLabelSelector(labels));
 }
 
 /** @throws UsageError */
 export const parseFields = (text: string, kind: ObjectKind): Selector =>
-  checkSelector(() => parseFieldSelector(text, kind));
+  checkSyntax(SelectorError, () => parseFieldSelector(text, kind));
 
 /** As in `kubectl events`, the case does not matter. @throws UsageError */
 function parseEventTypes(values: readonly string[] | undefined): Selector | undefined {
@@ -98,14 +98,6 @@ function parseEventTypes(values: readonly string[] | undefined): Selector | unde
       matches: (event) => types.includes(textAt(event, 'type').toLowerCase()),
     }
   );
-}
-
-function checkSelector(parse: () => Selector): Selector {
-  try {
-    return parse();
-  } catch (error) {
-    throw error instanceof SelectorError ? new UsageError(error.message) : error;
-  }
 }
 
 function parseSortKey(text: string): SortKey {

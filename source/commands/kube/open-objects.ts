@@ -59,7 +59,10 @@ export async function openObjects(
   const known = flags.has('etcd-prefix') ? undefined : knownRoot;
   const past = new CommandPast(client, target, io, revision !== undefined);
   const reader = revision === undefined ? client : past.client;
-  const root = known ?? (await findRoot(past.probes, target, revision, invocation));
+  const root = known ?? (await searchRoot(past.probes, target, revision, invocation));
+  if (root === undefined) {
+    throw new ExpectedError(noObjectsMessage);
+  }
   return { source: new EtcdObjects(reader, root, revision), client: reader, target, past };
 }
 
@@ -79,19 +82,6 @@ export function withDecryptedObjects(
 
 export const noObjectsMessage =
   'no Kubernetes objects were found in this etcd; if it has some, give their prefix with --etcd-prefix';
-
-async function findRoot(
-  client: EtcdClient,
-  target: ConnectionTarget,
-  revision: number | undefined,
-  invocation: Invocation,
-): Promise<ByteString> {
-  const root = await searchRoot(client, target, revision, invocation);
-  if (root === undefined) {
-    throw new ExpectedError(noObjectsMessage);
-  }
-  return root;
-}
 
 /** Returns the prefix that `--etcd-prefix` names, or looks for the registry. Undefined when there is none. */
 export async function searchRoot(

@@ -7,10 +7,9 @@ export type OutputForm =
   | { readonly kind: 'table'; readonly isWide: boolean }
   | { readonly kind: 'yaml' | 'json' | 'name' }
   | { readonly kind: 'template'; readonly fill: JsonPathTemplate }
-  | {
-      readonly kind: 'columns';
-      readonly columns: readonly { readonly title: string; readonly find: JsonPath }[];
-    };
+  | { readonly kind: 'columns'; readonly columns: readonly CustomColumn[] };
+
+export type CustomColumn = { readonly title: string; readonly find: JsonPath };
 
 const forms = 'wide, yaml, json, name, jsonpath=TEMPLATE or custom-columns=TITLE:PATH,…';
 
@@ -28,7 +27,7 @@ export function parseOutputForm(text: string | undefined): OutputForm {
     default: {
       const template = /^jsonpath=(.+)$/su.exec(text)?.[1];
       if (template !== undefined) {
-        return { kind: 'template', fill: checkPath(() => parseJsonPathTemplate(template)) };
+        return { kind: 'template', fill: checkSyntax(JsonPathError, () => parseJsonPathTemplate(template)) };
       }
       const columns = /^custom-columns=(.+)$/su.exec(text)?.[1];
       if (columns === undefined) {
@@ -39,7 +38,7 @@ export function parseOutputForm(text: string | undefined): OutputForm {
   }
 }
 
-function parseColumn(text: string): { readonly title: string; readonly find: JsonPath } {
+function parseColumn(text: string): CustomColumn {
   const colon = text.indexOf(':');
   if (colon < 1) {
     throw new UsageError(
@@ -50,12 +49,16 @@ function parseColumn(text: string): { readonly title: string; readonly find: Jso
 }
 
 /** @throws UsageError */
-export const parsePath = (text: string): JsonPath => checkPath(() => parseJsonPath(text));
+export const parsePath = (text: string): JsonPath => checkSyntax(JsonPathError, () => parseJsonPath(text));
 
-function checkPath<Parsed>(parse: () => Parsed): Parsed {
+/** Turns the error of a parser into a UsageError. */
+export function checkSyntax<Parsed>(
+  errorClass: new (...args: never[]) => Error,
+  parse: () => Parsed,
+): Parsed {
   try {
     return parse();
   } catch (error) {
-    throw error instanceof JsonPathError ? new UsageError(error.message) : error;
+    throw error instanceof errorClass ? new UsageError(error.message) : error;
   }
 }

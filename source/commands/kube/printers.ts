@@ -14,7 +14,7 @@ import { type Cell, type ObjectTable, tableOf } from '../../kubernetes/objects/t
 import type { OutputStream } from '../shared/command.js';
 import { kubectlStyle, TableWriter } from '../shared/output/table.js';
 import { write, writeExact } from '../shared/output/write.js';
-import type { OutputForm } from './output-form.js';
+import type { CustomColumn, OutputForm } from './output-form.js';
 import type { ReadObject } from './read-objects.js';
 
 export interface PrintOptions {
@@ -67,7 +67,7 @@ export function createPrinter(
     case 'template':
       return createTemplatePrinter(options, output.fill, arrangement);
     case 'columns':
-      return new ColumnsPrinter(options, output.columns);
+      return createColumnsPrinter(options, output.columns);
     case 'name':
       return {
         // The name is in the key.
@@ -77,7 +77,7 @@ export function createPrinter(
       };
     case 'yaml':
     case 'json':
-      return new DocumentPrinter(options, output.kind, arrangement);
+      return createDocumentPrinter(options, output.kind, arrangement);
   }
 }
 
@@ -223,33 +223,16 @@ function toShownTree({ kind, stored, object }: ReadObject, options: PrintOptions
   return options.showsManagedFields ? tree : removeManagedFields(tree);
 }
 
-class ColumnsPrinter implements ObjectPrinter {
-  readonly #options: PrintOptions;
-  readonly #columns: Extract<OutputForm, { kind: 'columns' }>['columns'];
-  readonly #rows: TableWriter;
-
-  constructor(options: PrintOptions, columns: Extract<OutputForm, { kind: 'columns' }>['columns']) {
-    this.#options = options;
-    this.#columns = columns;
-    const titles = columns.map(({ title }) => safeText(title));
-    this.#rows = new TableWriter(options.withTitles ? titles : [], options.alignedRowsMax, kubectlStyle);
-  }
-
-  selectionOf(): undefined {
-    return undefined;
-  }
-
-  print(objects: readonly ReadObject[]): string {
-    const rows = objects.map((each) => {
-      const tree = toShownTree(each, this.#options);
-      return this.#columns.map(({ find }) => safeText(find(tree).map(formatGoValue).join(',') || '<none>'));
-    });
-    return this.#rows.add(rows);
-  }
-
-  end(): string {
-    return this.#rows.flush();
-  }
+function createColumnsPrinter(options: PrintOptions, columns: readonly CustomColumn[]): ObjectPrinter {
+  const titles = columns.map(({ title }) => safeText(title));
+  const rows = new TableWriter(options.withTitles ? titles : [], options.alignedRowsMax, kubectlStyle);
+  const toRow = (tree: KubeMap) =>
+    columns.map(({ find }) => safeText(find(tree).map(formatGoValue).join(',') || '<none>'));
+  return {
+    selectionOf: () => undefined,
+    print: (objects) => rows.add(objects.map((each) => toRow(toShownTree(each, options)))),
+    end: () => rows.flush(),
+  };
 }
 
 /** `map[app:web tier:front]`, `[a b]`: values in custom columns are printed as Go prints them. */
@@ -295,51 +278,40 @@ function createTemplatePrinter(
 }
 
 /** YAML or JSON. A list is printed item by item, so that no more than a page of it is in memory. */
-class DocumentPrinter implements ObjectPrinter {
-  readonly #options: PrintOptions;
-  readonly #form: 'yaml' | 'json';
-  readonly #arrangement: Arrangement;
-  #printed = 0;
-
-  constructor(options: PrintOptions, form: 'yaml' | 'json', arrangement: Arrangement) {
-    this.#options = options;
-    this.#form = form;
-    this.#arrangement = arrangement;
-  }
-
-  selectionOf(): undefined {
-    return undefined;
-  }
-
-  print(objects: readonly ReadObject[]): string {
-    return objects.map((each) => this.#printOne(toShownTree(each, this.#options))).join('');
-  }
-
-  end(): string {
-    if (this.#arrangement !== 'list') {
-      return '';
-    }
-    if (this.#form === 'yaml') {
-      return `${this.#printed === 0 ? 'apiVersion: v1\nitems: []\n' : ''}kind: List\nmetadata:\n  resourceVersion: ""\n`;
-    }
-    const items = this.#printed === 0 ? '{\n    "apiVersion": "v1",\n    "items": []' : '\n    ]';
-    return `${items},\n    "kind": "List",\n    "metadata": {\n        "resourceVersion": ""\n    }\n}\n`;
-  }
-
-  #printOne(tree: KubeMap): string {
-    const isFirst = this.#printed === 0;
-    this.#printed += 1;
-    if (this.#form === 'yaml') {
+function createDocumentPrinter(
+  options: PrintOptions,
+  form: 'yaml' | 'json',
+  arrangement: Arrangement,
+): ObjectPrinter {
+  let printed = 0;
+  const printOne = (tree: KubeMap): string => {
+    const isFirst = printed === 0;
+    printed += 1;
+    if (form === 'yaml') {
       const text = yamlText(tree);
-      return this.#arrangement === 'list'
+      return arrangement === 'list'
         ? `${isFirst ? 'apiVersion: v1\nitems:\n' : ''}- ${indent(text, '  ')}`
         : `${isFirst ? '' : '---\n'}${text}`;
     }
     const text = kubectlJson(tree);
-    return this.#arrangement === 'list'
+    return arrangement === 'list'
       ? `${isFirst ? '{\n    "apiVersion": "v1",\n    "items": [\n' : ',\n'}        ${indent(text, '        ').trimEnd()}`
       : text;
-  }
+  };
+  return {
+    selectionOf: () => undefined,
+    print: (objects) => objects.map((each) => printOne(toShownTree(each, options))).join(''),
+    end() {
+      if (arrangement !== 'list') {
+        return '';
+      }
+      if (form === 'yaml') {
+        return `${printed === 0 ? 'apiVersion: v1\nitems: []\n' : ''}kind: List\nmetadata:\n  resourceVersion: ""\n`;
+      }
+      const items = printed === 0 ? '{\n    "apiVersion": "v1",\n    "items": []' : '\n    ]';
+      return `${items},\n    "kind": "List",\n    "metadata": {\n        "resourceVersion": ""\n    }\n}\n`;
+    },
+  };
 }
 
 /** Indents all lines except the first line and empty lines. */

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -80,12 +81,9 @@ export async function runServe(invocation: Invocation, operands: readonly string
       );
       await past.announce();
       await write(io.stderr, past.client.past.reach === undefined ? '' : gapsNotice);
-      await new Promise<void>((resolve) => {
-        if (io.signal.aborted) {
-          resolve();
-        }
-        io.signal.addEventListener('abort', () => resolve(), { once: true });
-      });
+      if (!io.signal.aborted) {
+        await once(io.signal, 'abort');
+      }
     } finally {
       stopListening();
       await api.close();

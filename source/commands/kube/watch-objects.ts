@@ -10,7 +10,7 @@ import { queueMessages } from '../shared/message-queue.js';
 import { writeHint } from '../shared/output/hint.js';
 import { write } from '../shared/output/write.js';
 import { type GetRequest, type KindReading, planReading } from './get-request.js';
-import { createPrinter, type ObjectPrinter, writePrinted } from './printers.js';
+import { createPrinter, writePrinted } from './printers.js';
 import {
   describeUnchecked,
   dropExceptions,
@@ -35,6 +35,17 @@ export async function watchObjects(
 ): Promise<number> {
   const printer = createPrinter(request.print, 'stream', false);
   const reading = planReading(request, range.kind, printer);
+  const printAll = async (signal: AbortSignal): Promise<number> => {
+    const { selection, selectors } = reading;
+    let revision = 0;
+    const unchecked = new UnreadableTally();
+    for await (const page of readPages(source, range, selection, selectors, unchecked, signal)) {
+      ({ revision } = page);
+      await writePrinted(io.stdout, printer, printer.print(page.objects));
+    }
+    await write(io.stderr, uncheckedText(unchecked));
+    return revision;
+  };
   const printChanges = async (changes: readonly ObjectChange[]): Promise<void> => {
     const unchecked = new UnreadableTally();
     const changed = changes.flatMap((change) =>
@@ -55,11 +66,7 @@ export async function watchObjects(
       sleep,
       ...{ source, ranges: [range], nowMs: io.now, signal: AbortSignal.any([io.signal, ending.signal]) },
       list: (signal) =>
-        new Promise((resolve, reject) =>
-          enqueue({
-            print: () => printAll(source, range, reading, printer, { ...io, signal }).then(resolve, reject),
-          }),
-        ),
+        new Promise((resolve, reject) => enqueue({ print: () => printAll(signal).then(resolve, reject) })),
       onUpdate: (update) =>
         update.kind === 'changes' &&
         enqueue({ changes: update.changes.length, print: () => printChanges(update.changes) }),
@@ -75,23 +82,6 @@ export async function watchObjects(
     await message.print();
   }
   return 0;
-}
-
-async function printAll(
-  source: ObjectSource,
-  range: ObjectRange,
-  { selection, selectors }: KindReading,
-  printer: ObjectPrinter,
-  { stdout, stderr, signal }: Invocation['io'],
-): Promise<number> {
-  let revision = 0;
-  const unchecked = new UnreadableTally();
-  for await (const page of readPages(source, range, selection, selectors, unchecked, signal)) {
-    ({ revision } = page);
-    await writePrinted(stdout, printer, printer.print(page.objects));
-  }
-  await write(stderr, uncheckedText(unchecked));
-  return revision;
 }
 
 const uncheckedText = (unchecked: UnreadableTally): string =>

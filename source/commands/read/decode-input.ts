@@ -24,12 +24,6 @@ const reasons: Readonly<Record<string, string>> = {
   EISDIR: 'it is a directory; name a file',
 };
 
-function explainReadError(error: unknown, { tooLarge }: InputLimit): unknown {
-  const code = errorCode(error) ?? '';
-  const reason = code === 'EFBIG' ? tooLarge : reasons[code];
-  return reason === undefined ? error : new ExpectedError(reason);
-}
-
 /** The name of an input in messages. */
 export function inputName(operand: string): string {
   return operand === '-' ? 'standard input' : safeText(operand);
@@ -51,6 +45,8 @@ export async function readInput(
       : readBoundedFile(operand, limit.bytes, signal));
   } catch (error) {
     signal.throwIfAborted();
-    throw explainReadError(error, limit);
+    const code = errorCode(error) ?? '';
+    const reason = code === 'EFBIG' ? limit.tooLarge : reasons[code];
+    throw reason === undefined ? error : new ExpectedError(reason);
   }
 }

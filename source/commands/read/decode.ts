@@ -5,7 +5,7 @@ import { DamageFinder, findDamage, withoutCarriageReturns } from '../../kubernet
 import { findFailure } from '../../kubernetes/codec/decryption-record.js';
 import { describeValue, type KubeValue } from '../../kubernetes/codec/describe.js';
 import { describeStorage } from '../../kubernetes/codec/describe-storage.js';
-import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { type Command, type CommandIo, type Invocation, UsageError } from '../shared/command.js';
 import { configurationFlag } from '../shared/keyring-flags.js';
 import {
   managedFieldsFlag,
@@ -91,16 +91,12 @@ async function decodeInputs(invocation: Invocation): Promise<number> {
   return failures === 0 ? 0 : 1;
 }
 
-async function writeDecoded(
-  { name, printed: { text, sentences } }: Decoded,
-  separator: string,
-  { stdout, stderr }: Invocation['io'],
-): Promise<void> {
-  if (text !== '') {
-    await write(stdout, separator + text);
+async function writeDecoded({ name, printed }: Decoded, separator: string, io: CommandIo): Promise<void> {
+  if (printed.text !== '') {
+    await write(io.stdout, separator + printed.text);
   }
-  for (const sentence of sentences) {
-    await write(stderr, `etcdscope: ${name}: ${sentence}\n`);
+  for (const sentence of printed.sentences) {
+    await write(io.stderr, `etcdscope: ${name}: ${sentence}\n`);
   }
 }
 
@@ -119,7 +115,7 @@ const toFailedValue = (sentence: string): PrintedValue => ({
 async function decodeInput(
   input: string,
   options: DecodeOptions,
-  io: Invocation['io'],
+  io: CommandIo,
 ): Promise<readonly Decoded[]> {
   const name = inputName(input);
   try {

@@ -94,7 +94,7 @@ export async function diffPrefix(
   const isWhole = diff.isDone;
   const complete = isWhole && from.past.gaps.isEmpty && to.past.gaps.isEmpty;
   await list.end({
-    tail: { unchanged: diff.unchanged, complete, ...(await readHistoryFields({ from, to })) },
+    tail: { unchanged: diff.unchanged, complete, ...(await readHistoryFields(from, to)) },
   });
   await write(io.stderr, summaryText(diff, sides, tally, io.now() - startMs));
   const isDifferent = tally.added + tally.removed + tally.changed > 0;
@@ -107,10 +107,7 @@ export async function diffPrefix(
 }
 
 /** The field `history` of the older side, or else of the newer. */
-export async function readHistoryFields({
-  from,
-  to,
-}: Pick<DiffSides, 'from' | 'to'>): Promise<{ readonly history?: Json }> {
+export async function readHistoryFields(from: DiffSide, to: DiffSide): Promise<{ readonly history?: Json }> {
   const fields = await from.past.readJsonFields();
   return fields.history === undefined ? to.past.readJsonFields() : fields;
 }

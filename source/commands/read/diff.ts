@@ -33,7 +33,7 @@ import { findRevision, type PastMoment, parseTimeFlag } from '../shared/moment-f
 import { explainWrongPath } from '../shared/no-keys.js';
 import { formatFlag } from '../shared/output/format.js';
 import { writeHint } from '../shared/output/hint.js';
-import { createPrinter } from '../shared/output/printer.js';
+import { createPrinter, type JsonFields } from '../shared/output/printer.js';
 import { managedFieldsFlag } from '../shared/output/stored-value.js';
 import { CommandPast, pastBackupsFlag } from '../shared/past.js';
 import { findLostOutput } from '../shared/process-io.js';
@@ -202,8 +202,7 @@ export async function exitAsDiff(io: CommandIo, compare: () => Promise<number>):
     if (error instanceof UsageError || findLostOutput(io) !== undefined) {
       throw error;
     }
-    const reason = explainError(error);
-    await writeHint(io, `etcdscope: could not compare: ${reason}\n`);
+    await writeHint(io, `etcdscope: could not compare: ${explainError(error)}\n`);
     return failed;
   }
 }
@@ -299,7 +298,7 @@ export async function diffKey(
     (before.kv === undefined) !== (after.kv === undefined);
   const isMasked = !flags.has('show-secrets') && (isSecret(key, before.kv) || isSecret(key, after.kv));
   const shown = isMasked && !isAboutEncryption(diff) ? undefined : diff;
-  const history = await readHistoryFields({ from, to });
+  const history = await readHistoryFields(from, to);
   await createPrinter({ flags, io }).print({
     json: () => ({ ...diffJson(key, before, after, isDifferent, shown), ...history }),
     text: () => (isDifferent ? diffText(key, before, after, shown) : ''),
@@ -383,7 +382,7 @@ function diffJson(
   after: KeyAt,
   isDifferent: boolean,
   diff: ValueDiff | undefined,
-): { readonly [name: string]: Json } {
+): JsonFields {
   return {
     ...bytesField('key', key),
     from: sideJson(before),
@@ -391,13 +390,7 @@ function diffJson(
     different: isDifferent,
     ...(diff === undefined ? { masked: true } : { kind: diff.kind, lines: diffLines(diff) }),
     ...(diff?.kind === 'json' || diff?.kind === 'object'
-      ? {
-          changes: diff.changes.map(({ path, before: old, after: now }) => ({
-            path,
-            before: old,
-            after: now,
-          })),
-        }
+      ? { changes: diff.changes.map(({ path, before, after }) => ({ path, before, after })) }
       : {}),
   };
 }

@@ -18,7 +18,7 @@ import { yamlText } from '../../kubernetes/codec/print-yaml.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
 import type { Invocation, OutputStream } from '../shared/command.js';
 import { formatFlag, hasEtcdctlFormat } from '../shared/output/format.js';
-import { createPrinter, type ListPrinter, type Printer } from '../shared/output/printer.js';
+import { createPrinter, type JsonFields, type ListPrinter, type Printer } from '../shared/output/printer.js';
 import { maskedHint, printValue, showsManagedFields, type ValueForm } from '../shared/output/stored-value.js';
 import { rightAligned } from '../shared/output/table.js';
 import { write } from '../shared/output/write.js';
@@ -179,7 +179,7 @@ export const maskedValue = (kv: KeyValue): KeyValue =>
     ? { ...kv, value: Buffer.from('(masked)') }
     : kv;
 
-function keyValueJson(kv: KeyValue, keysOnly: boolean): { readonly [name: string]: Json | undefined } {
+function keyValueJson(kv: KeyValue, keysOnly: boolean): JsonFields {
   return {
     ...bytesField('key', kv.key),
     ...versionFields(kv),

@@ -1,6 +1,7 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
-import type { RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import {
+  type RangeRequest,
+  type RangeResponse,
   RangeRequest_SortOrder as SortOrder,
   RangeRequest_SortTarget as SortTarget,
 } from '../../../proto/generated/etcdserverpb.js';
@@ -167,33 +168,24 @@ async function printKeys(
 }
 
 function parseRangeRequest({ operands, flags }: Invocation): Partial<RangeRequest> {
-  const sortBy = flags.get('sort-by');
   const order = flags.get('order');
   return {
     ...parseKeyRange('get', operands, flags),
     serializable: true,
     keysOnly: flags.has('keys-only'),
     ...Object.fromEntries(revisionFilters.map(({ name, field }) => [field, parseCountFlag(flags, name, 0)])),
-    sortTarget: parseSortTarget(sortBy),
+    sortTarget: sortTargets.get(flags.get('sort-by')) ?? SortTarget.KEY,
     sortOrder:
       order === 'DESCEND' ? SortOrder.DESCEND : order === 'ASCEND' ? SortOrder.ASCEND : SortOrder.NONE,
   };
 }
 
-function parseSortTarget(name: string | boolean | undefined): SortTarget {
-  switch (name) {
-    case 'VERSION':
-      return SortTarget.VERSION;
-    case 'CREATE':
-      return SortTarget.CREATE;
-    case 'MODIFY':
-      return SortTarget.MOD;
-    case 'VALUE':
-      return SortTarget.VALUE;
-    default:
-      return SortTarget.KEY;
-  }
-}
+const sortTargets = new Map<unknown, SortTarget>([
+  ['VERSION', SortTarget.VERSION],
+  ['CREATE', SortTarget.CREATE],
+  ['MODIFY', SortTarget.MOD],
+  ['VALUE', SortTarget.VALUE],
+]);
 
 function isSorted(request: Partial<RangeRequest>): boolean {
   return request.sortTarget !== SortTarget.KEY || request.sortOrder === SortOrder.DESCEND;

@@ -1,3 +1,4 @@
+import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { isLargeRead } from '../../base/large-read.js';
 import { suggestHex } from '../../base/text/escape-hint.js';
@@ -111,12 +112,7 @@ export const openKeyHistory = (
 interface DescribedStep extends HistoryRow {
   /** undefined: the key was deleted. */
   readonly state:
-    | {
-        readonly version: number;
-        readonly createRevision: number;
-        readonly sizeBytes: number;
-        readonly lease: bigint;
-      }
+    | (Pick<KeyValue, 'version' | 'createRevision' | 'lease'> & { readonly sizeBytes: number })
     | undefined;
 }
 

@@ -2,7 +2,7 @@ import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { boundHeap } from '../../base/heap-bounds.js';
-import { bytesField, type Json } from '../../base/text/json-output.js';
+import { bytesField } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyLine, keyText, safeText } from '../../base/text/safe-text.js';
 import { toPrefixRanges } from '../../keyspace/history/replay-revisions.js';
@@ -33,7 +33,7 @@ import { explainWrongPath } from '../shared/no-keys.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
 import { writeHint } from '../shared/output/hint.js';
-import { createPrinter, type Printer } from '../shared/output/printer.js';
+import { createPrinter, type JsonFields, type Printer } from '../shared/output/printer.js';
 import { linesText } from '../shared/output/write.js';
 import { type CommandPast, pastBackupsFlag } from '../shared/past.js';
 import { ProgressLine } from '../shared/progress.js';
@@ -235,11 +235,7 @@ class SearchOutput {
 
 const failureText = (failure: unknown): string => safeText(explainError(failure));
 
-function summaryJson(
-  report: SearchReport,
-  failure: unknown,
-  hasAllKeys: boolean,
-): { readonly [name: string]: Json } {
+function summaryJson(report: SearchReport, failure: unknown, hasAllKeys: boolean): JsonFields {
   const { searched, of, matchCount, revision, shifts, position, isDone, unreadable } = report;
   return {
     matches: matchCount,

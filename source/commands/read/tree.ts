@@ -1,7 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { isLargeRead } from '../../base/large-read.js';
-import { bytesField, type Json } from '../../base/text/json-output.js';
+import { bytesField } from '../../base/text/json-output.js';
 import { duration, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -13,11 +12,10 @@ import {
   describeCandidate,
   type LockQueue,
 } from '../../keyspace/leases/locks.js';
-import { Budget, ratesFor } from '../../keyspace/tree/budget.js';
+import { createPacedReads } from '../../keyspace/paced-reads.js';
 import type { Discovery } from '../../keyspace/tree/discovery.js';
-import { DirectoryListing } from '../../keyspace/tree/listing.js';
+import { DirectoryListing, type ListingPorts } from '../../keyspace/tree/listing.js';
 import { type ListingCost, noCost } from '../../keyspace/tree/listing-cost.js';
-import { RangeBatch } from '../../keyspace/tree/range-batch.js';
 import { defaultSeparator, guessSeparator } from '../../keyspace/tree/separator.js';
 import { registryLayout } from '../../kubernetes/codec/registry-children.js';
 import type { Command, CommandIo, Invocation } from '../shared/command.js';
@@ -29,7 +27,7 @@ import { momentFlags, withMoment } from '../shared/moment-flags.js';
 import { explainNoKeys } from '../shared/no-keys.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
-import { createPrinter } from '../shared/output/printer.js';
+import { createPrinter, type JsonFields } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { type CommandPast, incompletePast, pastBackupsFlag } from '../shared/past.js';
 import { createSeparatorFlag, parseSeparatorFlag } from '../shared/separator-flag.js';
@@ -150,9 +148,9 @@ interface Entry {
   readonly path: ByteString;
   readonly directory: boolean;
   /** Keys below a directory; undefined while that is not known. */
-  count: number | undefined;
-  readonly modRevision: number | undefined;
-  children: Entries | undefined;
+  count?: number | undefined;
+  readonly modRevision?: number | undefined;
+  children?: Entries;
 }
 
 interface Entries {
@@ -169,8 +167,7 @@ class TreeReader {
   readonly #client: EtcdClient;
   readonly #io: CommandIo;
   readonly #options: TreeOptions;
-  readonly #budget: Budget;
-  readonly #batch: RangeBatch;
+  readonly #reads: ListingPorts;
   cost: ListingCost = noCost;
   /** The first refusal. The command fails with it after it has shown the readable keys. */
   denial: Error | undefined;
@@ -181,11 +178,7 @@ class TreeReader {
     this.#client = client;
     this.#io = io;
     this.#options = options;
-    this.#batch = new RangeBatch(client.kv);
-    this.#budget = new Budget(ratesFor(client), {
-      nowMs: io.now,
-      sleep: (delayMs, signal) => sleep(delayMs, undefined, { signal }),
-    });
+    this.#reads = createPacedReads(client, io);
   }
 
   async read(prefix: ByteString, level: number, total?: number): Promise<Entries> {
@@ -215,7 +208,7 @@ class TreeReader {
   async #readQueue(listed: readonly Discovery[], revision: number): Promise<LockQueue | undefined> {
     const { signal } = this.#io;
     const discoveries = await addLockLeases(listed, async (key) => {
-      await this.#budget.waitForRequest(signal);
+      await this.#reads.budget.waitForRequest(signal);
       this.#addCost({ ...noCost, requests: 1, keysRead: 1 });
       const response = this.#client.kv.range({ key, revision, serializable: true }, { signal });
       return response.then(
@@ -234,8 +227,8 @@ class TreeReader {
       { prefix, separator, total, layout: registryLayout(prefix), skipsDenied: true, ...past },
       {
         range: (request, { signal }) => this.#client.kv.range(request, { signal }),
-        batch: this.#batch,
-        budget: this.#budget,
+        batch: this.#reads.batch,
+        budget: this.#reads.budget,
         nowMs: this.#io.now,
       },
     );
@@ -255,18 +248,12 @@ function addEntry(entries: Map<ByteString, Entry>, discovery: Discovery): void {
   switch (discovery.kind) {
     case 'leaf': {
       const { key, modRevision } = discovery.found;
-      entries.set(key, {
-        path: key,
-        directory: false,
-        count: undefined,
-        modRevision: modRevision || undefined,
-        children: undefined,
-      });
+      entries.set(key, { path: key, directory: false, modRevision: modRevision || undefined });
       break;
     }
     case 'directory': {
       const { path, count } = discovery;
-      entries.set(path, { path, directory: true, count, modRevision: undefined, children: undefined });
+      entries.set(path, { path, directory: true, count });
       break;
     }
     case 'counted': {
@@ -278,7 +265,7 @@ function addEntry(entries: Map<ByteString, Entry>, discovery: Discovery): void {
   }
 }
 
-function entriesJson({ entries, complete, isDenied, queue }: Entries): { readonly [name: string]: Json } {
+function entriesJson({ entries, complete, isDenied, queue }: Entries): JsonFields {
   return {
     entries: entries.map((entry) => ({
       ...bytesField('path', toBytes(entry.path)),

@@ -41,8 +41,10 @@ export async function prepareTypeCheck(
       const types = await readTypes(await countKinds(ports), ports);
       const stamp = Math.floor(io.now() / 1000);
       const advise = (await import('../../triage/advise.js')).adviseOnType;
-      return (key, value) =>
-        key.startsWith(root) ? findUnreadableType({ types, root, stamp, advise }, key, value) : undefined;
+      return (key, value) => {
+        const found = key.startsWith(root) ? findCertainFault(types, root, key, value) : undefined;
+        return found && { problem: found.fault.problem, ...advise(found.fault, found.place, stamp) };
+      };
     }
   } catch (error) {
     if (signal.aborted || !(error instanceof EtcdError || error instanceof UnreadableRangeError)) {
@@ -53,18 +55,7 @@ export async function prepareTypeCheck(
   return () => undefined;
 }
 
-interface TypeCheck {
-  readonly types: ReadableTypes;
-  readonly root: ByteString;
-  readonly stamp: number;
-  readonly advise: typeof adviseOnType;
-}
-
-function findUnreadableType(
-  { types, root, stamp, advise }: TypeCheck,
-  key: ByteString,
-  value: Uint8Array,
-): UnreadableType | undefined {
+function findCertainFault(types: ReadableTypes, root: ByteString, key: ByteString, value: Uint8Array) {
   const parts = key.slice(root.length).split('/');
   const kindParts = parts.splice(0, countKindParts(parts[0] ?? ''));
   const type = readValueType(value);
@@ -72,6 +63,5 @@ function findUnreadableType(
   if (fault?.isCertain !== true) {
     return undefined;
   }
-  const place = { resource: resourceName(kindParts), key, path: parts.join('/') };
-  return { problem: fault.problem, ...advise(fault, place, stamp) };
+  return { fault, place: { resource: resourceName(kindParts), key, path: parts.join('/') } };
 }

@@ -74,16 +74,9 @@ export async function runRestore(
   return 0;
 }
 
-function restoredJson({
-  dataDirectory,
-  revision,
-  keys,
-  leases,
-  alarms,
-  memberId,
-  clusterId,
-}: Restored): Json {
-  const ids = { member: hexId(memberId), cluster: hexId(clusterId) };
+function restoredJson(restored: Restored): Json {
+  const { dataDirectory, revision, keys, leases, alarms } = restored;
+  const ids = { member: hexId(restored.memberId), cluster: hexId(restored.clusterId) };
   // No bucket is ever skipped. The field stays for scripts that read it.
   return { dataDir: dataDirectory, revision, keys, leases, alarms, ...ids, skippedBuckets: [] };
 }

@@ -4,7 +4,6 @@
  */
 
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
-import type { Json } from '../../base/text/json-output.js';
 import { clockTime, secondMs } from '../../base/text/quantities.js';
 import {
   averageSteps,
@@ -23,7 +22,7 @@ import {
   tabulateMembers,
 } from '../../triage/report/load-table.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
-import { createPrinter } from '../shared/output/printer.js';
+import { createPrinter, type JsonFields } from '../shared/output/printer.js';
 import { linesText } from '../shared/output/write.js';
 import { ApiSampler, formatApiLoad, toApiJson } from './top-kubernetes.js';
 import { formatLoadTable, roundRate, sleep, type TopOptions } from './top-options.js';
@@ -103,11 +102,7 @@ const toFiguresJson = (figures: Partial<LoadFigures>) => ({
   watchers: figures.watchers,
 });
 
-function toLoadJson(
-  load: ClusterLoad,
-  { by, limit }: LoadOptions,
-  atMs: number,
-): { readonly [name: string]: Json | undefined } {
+function toLoadJson(load: ClusterLoad, { by, limit }: LoadOptions, atMs: number): JsonFields {
   const rows =
     by === 'method'
       ? load.methods.map((row) => ({

@@ -1,7 +1,7 @@
 /** `top --since`: counts past changes instead of future changes. */
 
 import { formatPastRevision } from '../../base/text/format-past-revision.js';
-import { bytesField, type Json } from '../../base/text/json-output.js';
+import { bytesField } from '../../base/text/json-output.js';
 import {
   byteSize,
   formatAge,
@@ -20,7 +20,7 @@ import { approximateText, type RateTable } from '../../keyspace/watch/rates.js';
 import type { Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { findStart, type PastMoment } from '../shared/moment-flags.js';
-import { createPrinter } from '../shared/output/printer.js';
+import { createPrinter, type JsonFields } from '../shared/output/printer.js';
 import { rightAligned, tableText } from '../shared/output/table.js';
 import { linesText, write } from '../shared/output/write.js';
 import { CommandPast, incompletePast } from '../shared/past.js';
@@ -121,11 +121,7 @@ function totalsText(totals: RateTable, span: Span, { by, limit, sortBy }: TopOpt
   return `${head}\n${tableText({ columns, rows })}${foot}`;
 }
 
-function totalsJson(
-  totals: RateTable,
-  span: Span,
-  { by, limit }: TopOptions,
-): { readonly [name: string]: Json | undefined } {
+function totalsJson(totals: RateTable, span: Span, { by, limit }: TopOptions): JsonFields {
   const seconds = countSeconds(span);
   const amounts = (counts: Pick<RateTable, 'eventsPerSecond' | 'bytesPerSecond'>) => ({
     events: counts.eventsPerSecond,

@@ -18,6 +18,7 @@ import {
   unnamed,
 } from '../../keyspace/watch/rates.js';
 import { WriterBudget } from '../../keyspace/watch/writer-budget.js';
+import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
 import { averageSteps } from '../../triage/evidence/load/cluster-load.js';
 import { LoadSampler } from '../../triage/probe.js';
 import {
@@ -35,7 +36,7 @@ import {
 } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { withConsistency } from '../shared/consistency.js';
-import { withDecryptingClient } from '../shared/decrypting-connection.js';
+
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
 import { parseKeyOperand, prefixRange } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
@@ -136,10 +137,10 @@ const command: Command = {
     const options = { ...rest, by };
     const key = parseKeyOperand(invocation.operands[0] ?? '', invocation.flags.has('hex'));
     const since = parseSince(invocation);
-    // Only the writer is read from the values.
-    const connect = options.by === 'writer' && since === undefined ? withDecryptingClient : withClient;
-    const request = { ...invocation, canReadFile: since !== undefined };
-    return connect(request, async (client, target) => {
+    return withClient({ ...invocation, canReadFile: since !== undefined }, async (storedClient, target) => {
+      // Only the writer is read from the values.
+      const decrypts = by === 'writer' && since === undefined;
+      const client = decrypts ? createDecryptingClient(storedClient, target.openKeyring) : storedClient;
       const ended = new AbortController();
       const showing =
         since === undefined

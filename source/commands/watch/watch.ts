@@ -303,7 +303,7 @@ type PrintedMessage = Exclude<WatchMessage, { kind: 'refused' }>;
 class Tail {
   readonly #invocation: Invocation;
   readonly #options: TailOptions;
-  readonly #printer: Printer;
+
   readonly #past: CommandPast;
   readonly #folded = new Map<string, number>();
   readonly #unchecked = new UnreadableTally();
@@ -319,7 +319,7 @@ class Tail {
     this.#past = past;
     this.#invocation = invocation;
     this.#options = options;
-    this.#printer = options.printer;
+
     this.#left = options.eventsMax;
   }
 
@@ -385,7 +385,7 @@ class Tail {
     }
     this.#isAnnounced = true;
     const fields = await this.#past.readJsonFields();
-    await this.#printer.printRecords([{ json: () => ({ type: 'history', ...fields }) }]);
+    await this.#options.printer.printRecords([{ json: () => ({ type: 'history', ...fields }) }]);
     await this.#past.announce();
   }
 
@@ -427,7 +427,7 @@ class Tail {
   async #print(message: PrintedMessage): Promise<void> {
     const { flags } = this.#invocation;
     if (message.kind !== 'events') {
-      return this.#printer.printRecords([
+      return this.#options.printer.printRecords([
         {
           json: () => connectionJson(message),
           notes: () =>
@@ -443,7 +443,7 @@ class Tail {
       isDecoded: this.#isDecoded,
       withPrevious: flags.has('prev-kv'),
     };
-    return this.#printer.printRecords(
+    return this.#options.printer.printRecords(
       (await this.#addTimes(await this.#selectChanges(message))).map((change) => ({
         json: () => changeJson(change, view),
         text: () => eventLine(change, view),

@@ -22,12 +22,13 @@ const podFields = selectFields(['metadata.uid', 'spec.nodeName']);
 /** The pods that a selector matches. A watch keeps them current, so that no log waits for etcd. */
 export class SelectedPods {
   readonly unchecked = new UnreadableTally();
+  /** The reason why new pods are not found at present. */
+  problem: string | undefined;
   readonly #source: ObjectSource;
   readonly #range: ObjectRange;
   readonly #selector: Selector;
   #pods = new Map<ByteString, SelectedPod>();
   readonly #gaps: HistoryGap[] = [];
-  #problem: string | undefined;
 
   constructor(source: ObjectSource, range: ObjectRange, selector: Selector) {
     this.#source = source;
@@ -37,11 +38,6 @@ export class SelectedPods {
 
   get all(): readonly SelectedPod[] {
     return [...this.#pods.values()];
-  }
-
-  /** The reason why new pods are not found at present. */
-  get problem(): string | undefined {
-    return this.#problem;
   }
 
   /** Returns the gaps since the last call. */
@@ -73,7 +69,7 @@ export class SelectedPods {
       onUpdate: (update) => this.#apply(update),
       onGap: (gap) => this.#gaps.push(gap),
       onState: (state) => {
-        this.#problem = state.kind === 'cut' ? `${state.error.message} Retrying …` : undefined;
+        this.problem = state.kind === 'cut' ? `${state.error.message} Retrying …` : undefined;
         if (state.kind === 'live') {
           resolve();
         }
@@ -81,7 +77,7 @@ export class SelectedPods {
     })
       .run()
       .then(resolve, (error: unknown) => {
-        this.#problem = explainError(error);
+        this.problem = explainError(error);
         reject(error);
       });
     return promise;

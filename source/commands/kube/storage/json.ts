@@ -1,11 +1,10 @@
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { bytesField, type Json } from '../../../base/text/json-output.js';
 import { isReadWhole, type KindStorage, sumCounts } from '../../../keyspace/storage/kind-storage.js';
+import type { JsonFields } from '../../shared/output/printer.js';
 import type { StorageReport } from './report.js';
 
-export function storageJson({ survey, keys, oldVersions, backups = [] }: StorageReport): {
-  readonly [name: string]: Json | undefined;
-} {
+export function storageJson({ survey, keys, oldVersions, backups = [] }: StorageReport): JsonFields {
   const { minor, isExact } = survey.types.release;
   return {
     revision: survey.revision,

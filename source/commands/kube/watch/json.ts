@@ -3,8 +3,7 @@ import type { Trouble } from '../../../kubernetes/tail/pod-trouble.js';
 import type { PodView } from '../../../kubernetes/tail/pod-view.js';
 import { isAutoscaler } from '../../../kubernetes/tail/scaling.js';
 import { listPodTimes, type WorkloadView } from '../../../kubernetes/tail/workload-view.js';
-
-type JsonFields = { readonly [name: string]: Json | undefined };
+import type { JsonFields } from '../../shared/output/printer.js';
 
 const troubleJson = (trouble: Trouble | undefined): JsonFields => ({
   cause: trouble?.cause,

@@ -1,6 +1,4 @@
 import type { Command, Invocation } from '../../shared/command.js';
-import { connectionFlags } from '../../shared/connection-flags.js';
-import { informationFlags } from '../../shared/information-flags.js';
 import { write } from '../../shared/output/write.js';
 import type { ProgramCommands } from '../program-commands.js';
 import { manualPage } from './page.js';
@@ -29,8 +27,6 @@ async function printManual({ io }: Invocation, commands: ProgramCommands): Promi
     date: io.now(),
     inspector,
     commands: list,
-    connectionFlags,
-    informationFlags,
     keys: [...keySections(), { title: 'Commands by name', lines: namedCommands }],
   });
   await write(io.stdout, page);

@@ -1,5 +1,6 @@
-import type { Command, FlagSpec } from '../../shared/command.js';
-import { connectionOrder } from '../../shared/connection-flags.js';
+import type { Command } from '../../shared/command.js';
+import { connectionFlags, connectionOrder } from '../../shared/connection-flags.js';
+import { informationFlags } from '../../shared/information-flags.js';
 import { groupCommands } from '../command-groups.js';
 import { listExitCodes } from '../exit-codes.js';
 import {
@@ -22,8 +23,6 @@ export interface ManualContents {
   readonly inspector: Command;
   /** Includes the flags of commands that parse their own, such as `node`. */
   readonly commands: readonly Command[];
-  readonly connectionFlags: readonly FlagSpec[];
-  readonly informationFlags: readonly FlagSpec[];
   readonly keys: readonly KeySection[];
 }
 
@@ -33,7 +32,7 @@ interface KeySection {
 }
 
 export function manualPage(contents: ManualContents): string {
-  const { version, date, inspector, commands, connectionFlags, informationFlags, keys } = contents;
+  const { version, date, inspector, commands, keys } = contents;
   const day = new Date(date).toLocaleDateString('en-US', { dateStyle: 'long', timeZone: 'UTC' });
   const groups = groupCommands(commands);
   const overview = groups.map(

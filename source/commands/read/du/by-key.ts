@@ -11,7 +11,7 @@ import type { Invocation } from '../../shared/command.js';
 import { createPrinter, type Result } from '../../shared/output/printer.js';
 import { rightAligned } from '../../shared/output/table.js';
 import { linesText, write } from '../../shared/output/write.js';
-import { ProgressLine } from '../../shared/progress.js';
+import { withProgress } from '../../shared/progress.js';
 import { confirmCost } from '../../shared/read-cost.js';
 
 export async function showLargestKeys(
@@ -24,8 +24,7 @@ export async function showLargestKeys(
   if (plan.isLarge) {
     await confirmCost(plan.cost, flags.has('yes') || !plan.needsConsent, io);
   }
-  const line = new ProgressLine(io);
-  const usage = await measureKeyUsage(plan, ports, (text) => line.show(text)).finally(() => line.end());
+  const usage = await withProgress(io, ({ onProgress }) => measureKeyUsage(plan, ports, onProgress));
   await createPrinter({ flags, io }, 'table').print(describeLargestKeys(prefix, usage));
   const canReadMore = usage.unreadRevisions > 0 && !flags.has('exact');
   await write(

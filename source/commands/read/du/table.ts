@@ -6,7 +6,7 @@ import { sumOfRows, type UsageSum } from '../../../keyspace/search/describe-usag
 import type { UsageRow } from '../../../keyspace/search/usage.js';
 import type { UsageBy, UsageSurvey } from '../../../keyspace/search/usage-groups.js';
 import type { FlagValues } from '../../shared/command.js';
-import type { Result } from '../../shared/output/printer.js';
+import type { JsonFields, Result } from '../../shared/output/printer.js';
 import { rightAligned, type Table } from '../../shared/output/table.js';
 import { linesText } from '../../shared/output/write.js';
 import type { DamageTally } from '../damage-tally.js';
@@ -77,12 +77,7 @@ function formatCells({ group, estimate }: UsageRow, name: string): readonly stri
   ];
 }
 
-function usageJson(
-  by: UsageBy,
-  survey: UsageSurvey,
-  rows: readonly UsageRow[],
-  sum: UsageSum,
-): { readonly [name: string]: Json } {
+function usageJson(by: UsageBy, survey: UsageSurvey, rows: readonly UsageRow[], sum: UsageSum): JsonFields {
   return {
     by,
     ...bytesField('prefix', toBytes(survey.prefix)),

@@ -10,7 +10,7 @@ import { writeHint } from './hint.js';
 import { type Column, type Row, type Table, TableWriter, tableText } from './table.js';
 import { write, writeExact } from './write.js';
 
-type JsonFields = { readonly [name: string]: Json | undefined };
+export type JsonFields = { readonly [name: string]: Json | undefined };
 
 /** The views of a result. Only the printed view is built. Text must include its line ends. */
 export interface Result {
