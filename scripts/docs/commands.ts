@@ -1,5 +1,5 @@
 import { groupCommands } from '../../source/commands/program/command-groups.js';
-import { listExitCodes } from '../../source/commands/program/exit-codes.js';
+import { listExitCodes } from '../../source/commands/program/help.js';
 import { loadCommands } from '../../source/commands/registry.js';
 import type { Command } from '../../source/commands/shared/command.js';
 import { cell, code, table } from './markdown.js';

@@ -1,8 +1,13 @@
 import { copyCommand } from '../change/copy.js';
-import { type Command, type FlagSpec, type Invocation, UsageError } from '../shared/command.js';
+import {
+  type Command,
+  type FlagSpec,
+  type Invocation,
+  parseTextFlag,
+  UsageError,
+} from '../shared/command.js';
 import type { FlagName } from '../shared/flag-name.js';
 import { parseCountFlag } from '../shared/numbers.js';
-import { parseTextFlag } from '../shared/text-flag.js';
 
 const ownFlags: readonly FlagSpec[] = [
   {

@@ -11,11 +11,11 @@ import {
   type Command,
   type FlagSpec,
   type FlagValues,
+  findDashes,
   type Invocation,
   UsageError,
 } from '../shared/command.js';
 import { type ConnectionTarget, findCluster } from '../shared/connection.js';
-import { findDashes } from '../shared/find-dashes.js';
 import type { FlagName } from '../shared/flag-name.js';
 import { ungroupDigits } from '../shared/numbers.js';
 

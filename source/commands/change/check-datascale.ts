@@ -9,8 +9,7 @@ import { keysLastMs } from '../../actions/plans/load/test-leases.js';
 import { byteSize, formatAge, formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { runWithPlan } from '../aliases/run-with-plan.js';
-import type { Invocation } from '../shared/command.js';
-import { parseTextFlag } from '../shared/text-flag.js';
+import { type Invocation, parseTextFlag } from '../shared/command.js';
 
 /** Runs etcdctl's test of memory use, if the quota has room for it. */
 export function runDatascale(load: LoadName, invocation: Invocation): Promise<number> {

@@ -6,8 +6,7 @@ import { dropPeriod } from '../../base/text/sentence.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { doubtSign } from '../../triage/result/repair-advice.js';
 import { askLine } from '../shared/ask-line.js';
-import { type CommandIo, type Invocation, UsageError } from '../shared/command.js';
-import { parseTextFlag } from '../shared/text-flag.js';
+import { type CommandIo, type Invocation, parseTextFlag, UsageError } from '../shared/command.js';
 
 /** @throws ExpectedError if `--confirm` has another name, or the plan has a doubt and only `--yes` is given */
 export function isConfirmedByFlags(plan: PlanDraft, flags: Invocation['flags']): boolean {

@@ -1,9 +1,8 @@
 import { planDefragment } from '../../actions/plans/defragment-plan.js';
 import { collectHostEvidence } from '../../actions/prepare/prepare-plan.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { type Command, type Invocation, parseTextFlag, UsageError } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
-import { parseTextFlag } from '../shared/text-flag.js';
 import { findMember } from './find-member.js';
 import { gateFlags, planAndRun } from './run-maintenance.js';
 

@@ -15,9 +15,8 @@ import { planInterrupted, planReplacement } from '../../actions/plans/replacemen
 import { collectMembershipFacts } from '../../actions/prepare/prepare-plan.js';
 import { userHome } from '../../base/files/user-home.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { type Command, type Invocation, parseTextFlag, UsageError } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
-import { parseTextFlag } from '../shared/text-flag.js';
 import { findMember, findMemberIfAny } from './find-member.js';
 import { gateFlags, planAndRun } from './run-maintenance.js';
 

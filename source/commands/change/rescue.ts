@@ -5,7 +5,7 @@ import { refuseForeignFile } from '../../etcd/snapshots/snapshot-file.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import { findEtcdProgram } from '../../local/trial-restore.js';
 import { readCallerFlags } from '../../messages/caller.js';
-import type { Command, FlagSpec, Invocation } from '../shared/command.js';
+import { type Command, type FlagSpec, type Invocation, parseTextFlag } from '../shared/command.js';
 import { identityFlag } from '../shared/file-flag.js';
 import { createHistoryOpener } from '../shared/history/opener.js';
 import { createKeyringOpener } from '../shared/keyring.js';
@@ -25,10 +25,14 @@ import {
   listKeysFlag,
   skipHashFlag,
 } from '../shared/salvage-flags.js';
-import { parseTextFlag } from '../shared/text-flag.js';
 import { confirmAndRunPlan, hostGateFlags } from './run-maintenance.js';
-import type { MemberConnection } from './stopped-member.js';
-import { createRescuePorts, memberFlags, parseMemberFlags, withMemberClient } from './stopped-member.js';
+import {
+  createRescuePorts,
+  type MemberConnection,
+  memberFlags,
+  parseMemberFlags,
+  withMemberClient,
+} from './stopped-member.js';
 
 const ownFlags: readonly FlagSpec[] = [
   ...memberFlags,

@@ -8,10 +8,9 @@ import { ConnectionError } from '../../etcd/connect/connection-error.js';
 import { localConnection } from '../../etcd/connect/options.js';
 import { openHost } from '../../host/host-files.js';
 import { fetcherOf } from '../shared/backup-fetcher.js';
-import type { FlagSpec, Invocation } from '../shared/command.js';
+import { type FlagSpec, type Invocation, parseTextFlag } from '../shared/command.js';
 import { unconnectedFlags } from '../shared/command-flags.js';
 import { type ConnectionTarget, findCluster, openClient } from '../shared/connection.js';
-import { parseTextFlag } from '../shared/text-flag.js';
 import { parsePeerUrlsFlag } from '../snapshot/initial-cluster.js';
 
 export const memberFlags: readonly FlagSpec[] = [

@@ -17,11 +17,10 @@ import { confirmAndRunDraft } from '../aliases/run-with-plan.js';
 import { loadPrinter } from '../etcdctl/printers/load-printer.js';
 import { writeOutput } from '../etcdctl/printers/output.js';
 import { maskedValue } from '../read/get-printer.js';
-import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { type Command, type Invocation, parseTextFlag, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { etcdctlFormatFlag, etcdctlFormats } from '../shared/output/format.js';
 import { write } from '../shared/output/write.js';
-import { parseTextFlag } from '../shared/text-flag.js';
 import { bypassFlag, withKeysPorts } from './many-keys.js';
 import { gateFlags } from './run-maintenance.js';
 

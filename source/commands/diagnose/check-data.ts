@@ -8,10 +8,10 @@ import {
 } from '../../triage/evidence/cluster/responding-members.js';
 import { describeNoMembers } from '../../triage/evidence/sql-store/store.js';
 import { compareData } from '../../triage/probe.js';
+import { confirmCost } from '../shared/ask-line.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
 import { writeHint } from '../shared/output/hint.js';
 import { withProgress } from '../shared/progress.js';
-import { confirmCost } from '../shared/read-cost.js';
 
 export const dataFlag: FlagSpec = {
   name: 'data',

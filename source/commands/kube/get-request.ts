@@ -14,9 +14,8 @@ import {
   SelectorError,
 } from '../../kubernetes/objects/selectors.js';
 import { selectUnhealthy } from '../../kubernetes/objects/unhealthy.js';
-import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
+import { type FlagValues, type Invocation, parseTextFlag, UsageError } from '../shared/command.js';
 import { showsManagedFields } from '../shared/output/stored-value.js';
-import { parseTextFlag } from '../shared/text-flag.js';
 import { checkSyntax, parseOutputForm, parsePath } from './output-form.js';
 import type { ObjectPrinter, PrintOptions } from './printers.js';
 import { parseTargets, type Targets } from './targets.js';

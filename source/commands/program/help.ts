@@ -1,10 +1,9 @@
 import { cellWidth, wrap } from '../../base/text/cells.js';
-import type { Command, Examples, FlagSpec } from '../shared/command.js';
+import type { Command, Examples, ExitCode, FlagSpec } from '../shared/command.js';
 import { connectionFlags, connectionOrder } from '../shared/connection-flags.js';
 import { informationFlags } from '../shared/information-flags.js';
 import { tableText } from '../shared/output/table.js';
 import { groupCommands } from './command-groups.js';
-import { listExitCodes } from './exit-codes.js';
 
 /** `etcdscope COMMAND --help`. */
 export function commandHelp(command: Command, columns: number | undefined): string {
@@ -175,4 +174,38 @@ export const exitCodeSection = (command: Command, columns: number | undefined): 
 export function exampleSection(examples: Examples): string {
   const lines = Object.entries(examples).map(([line, does]) => `  ${line}\n      ${does}`);
   return lines.length === 0 ? '' : `Examples\n${lines.join('\n')}`;
+}
+
+type ExitCodeRow = readonly [code: string, meaning: string];
+
+const defaultCodes: readonly ExitCode[] = [
+  { code: 0, meaning: 'success' },
+  { code: 1, meaning: 'failure; the reason is on stderr' },
+];
+
+/** Every exit code of a command, in ascending order. */
+export function listExitCodes({
+  exitCodes = [],
+  raw,
+}: Pick<Command, 'exitCodes' | 'raw'>): readonly ExitCodeRow[] {
+  const isReplaced = ({ code }: ExitCode): boolean =>
+    exitCodes.some((own) => own.code === code && own.action === undefined);
+  const all = [...defaultCodes.filter((each) => !isReplaced(each)), ...exitCodes].toSorted(
+    (one, other) => one.code - other.code,
+  );
+  const rows = [...Map.groupBy(all, ({ code, action }) => `${code} ${action}`).values()].map(
+    (same): ExitCodeRow => {
+      const { code, action } = same[0] ?? {};
+      const meaning = same.map((each) => each.meaning).join('; or ');
+      return [String(code), action === undefined ? meaning : `${action}: ${meaning}`];
+    },
+  );
+  return raw === true
+    ? rows
+    : [
+        ...rows,
+        ['64', 'invalid command line'],
+        ['74', 'the output could not be written'],
+        ['128+N', 'stopped by signal N before it finished, such as 130 for ctrl+c and 141 for a closed pipe'],
+      ];
 }

@@ -3,9 +3,8 @@ import { recordFailure, recordStoredForm } from '../../kubernetes/codec/decrypti
 import { isEncrypted } from '../../kubernetes/codec/envelope.js';
 import type { GivenKeys } from '../../kubernetes/encryption/given-keys.js';
 import type { FailedDecryption, Keyring } from '../../kubernetes/encryption/keyring.js';
-import type { CommandIo, FlagSpec, Invocation } from '../shared/command.js';
+import { type CommandIo, type FlagSpec, type Invocation, parseTextFlag } from '../shared/command.js';
 import { configurationFlag } from '../shared/keyring-flags.js';
-import { parseTextFlag } from '../shared/text-flag.js';
 import type { Piece } from './decode-pieces.js';
 
 export const etcdKeyFlag: FlagSpec = {

@@ -13,9 +13,9 @@ import {
   type SearchReport,
 } from '../../keyspace/search/key-search.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
+import { confirmCost } from '../shared/ask-line.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { writeHint } from '../shared/output/hint.js';
-import { confirmCost } from '../shared/read-cost.js';
 
 /** Measures how much a search has to read, and asks for confirmation when that is a lot. */
 export async function confirmExtent(

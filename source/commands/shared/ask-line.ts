@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline/promises';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { escapeLines } from '../../base/text/safe-text.js';
-import type { CommandIo } from './command.js';
+import { type CommandIo, UsageError } from './command.js';
 import { unwrapStream } from './output/unwrap-stream.js';
 import { write } from './output/write.js';
 
@@ -68,4 +68,19 @@ export async function requireYes(
       throw new ExpectedError(declined);
     }
   }
+}
+
+/**
+ * Shows the cost of a large read and asks whether to continue. Without a terminal, `--yes` has to agree.
+ * @throws UsageError without a terminal, Error when the answer is no
+ */
+export async function confirmCost(cost: string, isAgreed: boolean, io: CommandIo): Promise<void> {
+  await write(io.stderr, `${cost}\n`);
+  if (isAgreed) {
+    return;
+  }
+  if (io.stdin.isTTY !== true) {
+    throw new UsageError('cannot ask for confirmation without a terminal; add --yes to accept this cost');
+  }
+  await requireYes({ question: 'Continue?', declined: 'not confirmed; nothing was read' }, io);
 }

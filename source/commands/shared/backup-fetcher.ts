@@ -1,8 +1,7 @@
 import { BackupFetcher } from '../../etcd/backup-store/backup-fetcher.js';
-import type { CommandIo, FlagValues } from './command.js';
+import { type CommandIo, type FlagValues, parseTextFlag } from './command.js';
 import { identityFlag } from './file-flag.js';
 import { ProgressLine, withProgress } from './progress.js';
-import { parseTextFlag } from './text-flag.js';
 
 const fetchers = new WeakMap<CommandIo, BackupFetcher>();
 

@@ -144,3 +144,13 @@ export function countOperands(command: Pick<Command, 'operands' | 'minOperands' 
 export class UsageError extends ExpectedError {
   override readonly name = 'UsageError';
 }
+
+/** Returns undefined for a flag that is missing or empty. */
+export function parseTextFlag(flags: FlagValues, name: FlagName): string | undefined {
+  const value = flags.get(name);
+  return typeof value === 'string' && value !== '' ? value : undefined;
+}
+
+/** Returns the number of operands before `--`; undefined without `--`. */
+export const findDashes = ({ rest, operands }: Invocation): number | undefined =>
+  rest.includes('--') ? operands.length - (rest.length - rest.indexOf('--') - 1) : undefined;

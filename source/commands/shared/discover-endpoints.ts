@@ -3,8 +3,7 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { type Environment, findSetting } from '../../etcd/connect/flags.js';
 import { variableName } from '../../messages/command-text.js';
-import { type FlagValues, type Invocation, UsageError } from './command.js';
-import { parseTextFlag } from './text-flag.js';
+import { type FlagValues, type Invocation, parseTextFlag, UsageError } from './command.js';
 
 const discoveryFlags = ['discovery-srv', 'discovery-srv-name', 'insecure-discovery'] as const;
 

@@ -10,10 +10,9 @@ import { openSnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { canUnpack } from '../../etcd/snapshots/unpacker.js';
 import { type FileServer, type FileServerOptions, startFileServer } from '../../local/file-server.js';
 import { fetcherOf } from './backup-fetcher.js';
-import type { Invocation } from './command.js';
+import { type Invocation, parseTextFlag } from './command.js';
 import { ProgressLine } from './progress.js';
 import { backupsFlag, guessesFlag } from './salvage-flags.js';
-import { parseTextFlag } from './text-flag.js';
 
 /** A file with the server that shows it. */
 export interface ServedFile extends FileServer {

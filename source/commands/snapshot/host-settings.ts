@@ -19,8 +19,7 @@ import { type HostFiles, openHost } from '../../host/host-files.js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { hostCommand, onThisHost } from '../../messages/typed-command.js';
-import type { Invocation } from '../shared/command.js';
-import { parseTextFlag } from '../shared/text-flag.js';
+import { type Invocation, parseTextFlag } from '../shared/command.js';
 
 /** This host's etcd. */
 export interface RestoreHost {

@@ -1,7 +1,6 @@
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { RestoredMember } from '../../etcd/snapshots/restore-snapshot.js';
-import { type FlagValues, UsageError } from '../shared/command.js';
-import { parseTextFlag } from '../shared/text-flag.js';
+import { type FlagValues, parseTextFlag, UsageError } from '../shared/command.js';
 
 /**
  * Parses etcdutl's flags. Their defaults are for a cluster of one member.

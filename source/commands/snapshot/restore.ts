@@ -14,13 +14,12 @@ import {
 import { readSnapshotFacts } from '../../etcd/snapshots/snapshot-facts.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { onOtherHost, withoutCluster } from '../../messages/typed-command.js';
-import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
+import { type FlagValues, type Invocation, parseTextFlag, UsageError } from '../shared/command.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { writeHint } from '../shared/output/hint.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { linesText } from '../shared/output/write.js';
 import { withProgress } from '../shared/progress.js';
-import { parseTextFlag } from '../shared/text-flag.js';
 import { findRestoreHost, fitToHost } from './host-settings.js';
 import { parseRestoredMember } from './initial-cluster.js';
 import { confirmOverLaterData } from './later-data.js';

@@ -30,9 +30,7 @@ import { judgeSameCluster } from '../../triage/single-rules.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { withProgress } from '../shared/progress.js';
-import { openDestination } from './open-destination.js';
-import { printSaved } from './print-saved.js';
-import { receiveDraft } from './receive-draft.js';
+import { openDestination, printSaved, receiveDraft } from './save-steps.js';
 
 interface Saved extends Backup {
   readonly bytes: number;

@@ -18,15 +18,13 @@ import { ArchiveError } from '../../etcd/snapshots/errors.js';
 import { isDeltaPath } from '../../etcd/snapshots/gardener/part-name.js';
 import { findLogWithoutBase } from '../../local/salvage/groups.js';
 import { fetcherOf } from '../shared/backup-fetcher.js';
-import { type Invocation, UsageError } from '../shared/command.js';
+import { type Invocation, parseTextFlag, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { findRevision, type PastMoment } from '../shared/moment-flags.js';
 import { linesText, write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 import { backupsFlag } from '../shared/salvage-flags.js';
-import { parseTextFlag } from '../shared/text-flag.js';
-import { printSaved } from './print-saved.js';
-import { openSaveTarget, type SaveTarget } from './save-target.js';
+import { openSaveTarget, printSaved, type SaveTarget } from './save-steps.js';
 
 /** `snapshot save FILE --at TIME`: saves the data that the cluster had then. */
 export async function runSavePast(invocation: Invocation, path: string, wanted: PastMoment): Promise<number> {

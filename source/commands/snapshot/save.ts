@@ -18,9 +18,7 @@ import { parseMomentFlags } from '../shared/moment-flags.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { ProgressLine, withProgress } from '../shared/progress.js';
-import { printSaved } from './print-saved.js';
-import { receiveDraft } from './receive-draft.js';
-import { openSaveTarget, type SaveTarget } from './save-target.js';
+import { openSaveTarget, printSaved, receiveDraft, type SaveTarget } from './save-steps.js';
 
 /** `snapshot save FILE`: saves a snapshot of the first endpoint that responds. */
 export async function runSave(invocation: Invocation, path: string): Promise<number> {

@@ -26,8 +26,8 @@ import { linesText, write } from '../shared/output/write.js';
 import { CommandPast, incompletePast } from '../shared/past.js';
 import { withProgress } from '../shared/progress.js';
 import { countChanges } from './count-changes.js';
-import { describeHole } from './hole-text.js';
 import { describeHiddenRows, nameBytes, roundRate, type TopOptions } from './top-options.js';
+import { describeHole } from './watch-messages.js';
 
 /** The changes after a moment, up to the newest revision. */
 interface Span {

@@ -36,7 +36,6 @@ import {
 } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { withConsistency } from '../shared/consistency.js';
-
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
 import { parseKeyOperand, prefixRange } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
@@ -49,7 +48,6 @@ import { createPrinter } from '../shared/output/printer.js';
 import { rightAligned, tableText } from '../shared/output/table.js';
 import { linesText } from '../shared/output/write.js';
 import { incompletePast, pastBackupsFlag } from '../shared/past.js';
-import { findFatalError } from './fatal-error.js';
 import { showTopLoad } from './top-load.js';
 import {
   createRates,
@@ -61,6 +59,7 @@ import {
   type TopRates,
 } from './top-options.js';
 import { showTopSince } from './top-since.js';
+import { findFatalError } from './watch-messages.js';
 
 const dimensions = [...changeDimensions, ...loadDimensions];
 

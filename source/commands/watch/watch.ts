@@ -17,10 +17,9 @@ import { noiseRules } from '../../kubernetes/codec/noise-rules.js';
 import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
-import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { type Command, findDashes, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
-import { findDashes } from '../shared/find-dashes.js';
 import { type KeyRange, parseKeyOperand, prefixRange } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
 import { queueMessages } from '../shared/message-queue.js';
@@ -40,9 +39,8 @@ import { CommandPast, pastBackupsFlag } from '../shared/past.js';
 import { isCancelled } from '../shared/process-io.js';
 import { repeatCommandLine } from '../shared/repeat-command-line.js';
 import { eventLine } from './event-line.js';
-import { findFatalError } from './fatal-error.js';
-import { describeHole } from './hole-text.js';
 import { filterFlags, parseFilterFlags } from './watch-flags.js';
+import { describeHole, findFatalError } from './watch-messages.js';
 
 const podTailHint = message`following all kinds; ${onExamined('tail', 'pods')} shows only the pods, by workload\n`;
 const podsInsteadNote = message`no key begins with "pods", so this runs ${onExamined('kube', 'watch', 'pods')}; add --prefix to wait for such keys\n`;
@@ -303,7 +301,6 @@ type PrintedMessage = Exclude<WatchMessage, { kind: 'refused' }>;
 class Tail {
   readonly #invocation: Invocation;
   readonly #options: TailOptions;
-
   readonly #past: CommandPast;
   readonly #folded = new Map<string, number>();
   readonly #unchecked = new UnreadableTally();
@@ -319,7 +316,6 @@ class Tail {
     this.#past = past;
     this.#invocation = invocation;
     this.#options = options;
-
     this.#left = options.eventsMax;
   }
 

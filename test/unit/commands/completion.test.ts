@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { complete, type Vocabulary } from '../../../source/commands/program/completion/complete.js';
-import { nextOperands } from '../../../source/commands/program/completion/operands.js';
+import {
+  complete,
+  nextOperands,
+  type Vocabulary,
+} from '../../../source/commands/program/completion/complete.js';
 import { splitWords } from '../../../source/commands/program/completion/split-arguments.js';
 import { suggestMember } from '../../../source/commands/program/completion/vocabulary.js';
 import { loadCommands } from '../../../source/commands/registry.js';

@@ -9,7 +9,7 @@ import { addCompletion } from '../../../source/commands/etcdctl/command-line/com
 import * as dropIn from '../../../source/commands/etcdctl/command-line/parse.js';
 import { etcdctlTable } from '../../../source/commands/etcdctl/table.js';
 import { etcdutlTable } from '../../../source/commands/etcdutl/table.js';
-import { listExitCodes } from '../../../source/commands/program/exit-codes.js';
+import { listExitCodes } from '../../../source/commands/program/help.js';
 import { findCommand, loadInspector } from '../../../source/commands/registry.js';
 import type { Command } from '../../../source/commands/shared/command.js';
 import { splitCommands } from '../../../source/host/shell-words.js';

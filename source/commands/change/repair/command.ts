@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import type { Choices } from '../../../actions/repair/remedy.js';
 import { resolveBackup } from '../../../etcd/backup-store/backup-fetcher.js';
 import type { ProgramCommands } from '../../program/program-commands.js';
-import { type Command, type Invocation, UsageError } from '../../shared/command.js';
+import { type Command, type Invocation, parseTextFlag, UsageError } from '../../shared/command.js';
 import { identityFlag } from '../../shared/file-flag.js';
 import { parseCountFlag } from '../../shared/numbers.js';
 import { otherClusterFlag } from '../../shared/other-cluster-flag.js';
@@ -15,7 +15,6 @@ import {
   listKeysFlag,
   skipHashFlag,
 } from '../../shared/salvage-flags.js';
-import { parseTextFlag } from '../../shared/text-flag.js';
 import { readPeerUrl } from '../member.js';
 import { hostGateFlags } from '../run-maintenance.js';
 

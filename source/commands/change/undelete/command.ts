@@ -19,8 +19,15 @@ import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { renderForCaller } from '../../../messages/caller.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import { registryFlag, searchRoot } from '../../kube/open-objects.js';
+import { confirmCost } from '../../shared/ask-line.js';
 import { fetcherOf } from '../../shared/backup-fetcher.js';
-import { type Command, type FlagSpec, type Invocation, UsageError } from '../../shared/command.js';
+import {
+  type Command,
+  type FlagSpec,
+  type Invocation,
+  parseTextFlag,
+  UsageError,
+} from '../../shared/command.js';
 import { type ConnectionTarget, withClient } from '../../shared/connection.js';
 import { withConsistency } from '../../shared/consistency.js';
 import { fileFlag, identityFlag } from '../../shared/file-flag.js';
@@ -33,8 +40,6 @@ import { formatFlag } from '../../shared/output/format.js';
 import { linesText, write } from '../../shared/output/write.js';
 import { pastBackupsFlag } from '../../shared/past.js';
 import { withProgress } from '../../shared/progress.js';
-import { confirmCost } from '../../shared/read-cost.js';
-import { parseTextFlag } from '../../shared/text-flag.js';
 import { withTimelinePorts } from '../../shared/timeline.js';
 import { leaseFlags, parseLeaseFlags } from '../lease-flags.js';
 import { confirmAndRunPlan } from '../run-maintenance.js';

@@ -5,9 +5,8 @@ import { openHost } from '../../../host/host-files.js';
 import { type PodLogRequest, pollMs } from '../../../host/logs/follow/pod-follower.js';
 import { describeFailure } from '../../../host/logs/log-file.js';
 import { findRoot } from '../../../host/logs/pod-log.js';
-import { type CommandIo, type Invocation, UsageError } from '../../shared/command.js';
+import { type CommandIo, type Invocation, parseTextFlag, UsageError } from '../../shared/command.js';
 import { parseCountFlag } from '../../shared/numbers.js';
-import { parseTextFlag } from '../../shared/text-flag.js';
 import { explainNoContainer, explainNoPod } from './explain.js';
 import { PodPrinter } from './pod-printer.js';
 

@@ -10,9 +10,8 @@ import type { CommandIo, Invocation } from '../../shared/command.js';
 import { withClient } from '../../shared/connection.js';
 import { findRevision, parseTimeFlag } from '../../shared/moment-flags.js';
 import { write } from '../../shared/output/write.js';
-import { type FoundObject, findObject } from './find-object.js';
+import { type FoundObject, findObject, parseObjectName, toKeyInvocation } from './find-object.js';
 import { findLastChange } from './last-change.js';
-import { parseObjectName, toKeyInvocation } from './request.js';
 
 /** `kube diff`: `diff` of an object's key. Without a moment it shows the last change. */
 export function runKubeDiff(typed: Invocation): Promise<number> {

@@ -12,16 +12,21 @@ import { findNamespacesOf } from '../../../kubernetes/objects/guess-keys.js';
 import { readCatalog } from '../../../kubernetes/objects/read-catalog.js';
 import { renderForCaller } from '../../../messages/caller.js';
 import { onExamined } from '../../../messages/typed-command.js';
-import type { Invocation } from '../../shared/command.js';
+import { type Invocation, parseTextFlag, UsageError } from '../../shared/command.js';
 import type { ConnectionTarget } from '../../shared/connection.js';
 import { CommandPast } from '../../shared/past.js';
 import { repeatCommandLine } from '../../shared/repeat-command-line.js';
 import { parseNamespace } from '../get-request.js';
 import { searchRoot } from '../open-objects.js';
-import { explainUnknownKind, resolveTargets } from '../targets.js';
+import {
+  areOfNetworkPlugins,
+  explainUnknownKind,
+  parseTargets,
+  resolveTargets,
+  type Targets,
+} from '../targets.js';
 import { findDeletedKind } from './deleted-definitions.js';
 import { isOneObject, type OneObject } from './object-command.js';
-import type { ObjectName } from './request.js';
 
 export interface FoundObject {
   readonly object: OneObject;
@@ -100,4 +105,47 @@ export async function suggestNamespace(
   return namespaces.length === 0 || namespaces.includes(object.namespace ?? '')
     ? undefined
     : safeText(`it exists in ${namespaces.join(' and in ')}: add -n ${namespaces[0]}`);
+}
+
+/**
+ * Returns the command line as the command for keys takes it: without the action, and with `-o` as `--write-out`.
+ * @param formats the values that `-o` may have
+ * @throws UsageError
+ */
+export function toKeyInvocation(invocation: Invocation, formats: readonly string[]): Invocation {
+  const [action, ...words] = invocation.operands;
+  // `kube get` has the switch -w, so the parser finds the format of `-w json` among the operands.
+  const short = invocation.flags.has('watch')
+    ? (words.findLast((word) => formats.includes(word)) ?? '')
+    : undefined;
+  const format = short ?? parseTextFlag(invocation.flags, 'output');
+  if (format !== undefined && !formats.includes(format)) {
+    throw new UsageError(`kube ${action} takes only -o ${formats.join(' or -o ')}`);
+  }
+  const flags = new Map([...invocation.flags].filter(([name]) => name !== 'watch' && name !== 'output'));
+  return {
+    ...invocation,
+    operands: short === undefined ? words : words.toSpliced(words.lastIndexOf(short), 1),
+    flags: format === undefined ? flags : flags.set('write-out', format),
+  };
+}
+
+type ObjectName = Extract<Targets, { form: 'objects' }> & {
+  readonly type: string;
+  readonly name: string;
+};
+
+/** Parses `deploy/web` or `deploy web`. @throws UsageError */
+export function parseObjectName(words: readonly string[]): ObjectName {
+  if (words[0]?.startsWith('/') === true) {
+    throw new UsageError('kube takes a name such as deploy/web; for a key, leave out "kube"');
+  }
+  const [type = '', name = '', ...others] = words.flatMap((word) => word.split('/'));
+  if (type === '' || type.includes(',') || name === '' || others.length > 0) {
+    throw new UsageError('name one object, such as deploy/web or deploy web');
+  }
+  if (areOfNetworkPlugins(parseTargets([type]))) {
+    throw new UsageError(`${type} is not stored by the API server; leave out "kube", and give the key`);
+  }
+  return { form: 'objects', objects: [[type, name]], type, name };
 }

@@ -8,11 +8,10 @@ import { withClient } from '../../shared/connection.js';
 import { parseCountFlag } from '../../shared/numbers.js';
 import { createPrinter } from '../../shared/output/printer.js';
 import { linesText } from '../../shared/output/write.js';
-import { findObject } from './find-object.js';
+import { findObject, parseObjectName, toKeyInvocation } from './find-object.js';
 import { findLastChange, type LastChange } from './last-change.js';
 import { describeMirrorPod } from './mirror-pod.js';
 import { addKubeFlags, formatRollback, formatUndelete, type OneObject } from './object-command.js';
-import { parseObjectName, toKeyInvocation } from './request.js';
 
 /** `kube history`: `history` of an object's key, and the command that undoes its last change. */
 export function runKubeHistory(typed: Invocation): Promise<number> {

@@ -23,7 +23,13 @@ import { writeHint } from '../../shared/output/hint.js';
 import { maskedHint, printValue } from '../../shared/output/stored-value.js';
 import { linesText, write } from '../../shared/output/write.js';
 import { describeMissing } from '../get.js';
-import { type FoundObject, findObject, suggestNamespace } from './find-object.js';
+import {
+  type FoundObject,
+  findObject,
+  parseObjectName,
+  suggestNamespace,
+  toKeyInvocation,
+} from './find-object.js';
 import { findLastChange } from './last-change.js';
 import { describeMirrorPod } from './mirror-pod.js';
 import {
@@ -33,7 +39,6 @@ import {
   formatUndelete,
   type OneObject,
 } from './object-command.js';
-import { parseObjectName, toKeyInvocation } from './request.js';
 
 /** The object and its earlier state, from the history of the cluster or from a file. */
 interface EarlierState {

@@ -7,8 +7,7 @@ import type { Invocation } from '../../shared/command.js';
 import { write } from '../../shared/output/write.js';
 import { addPastFlags } from '../../shared/past.js';
 import { describeMissing } from '../get.js';
-import { findObject, suggestNamespace } from './find-object.js';
-import { parseObjectName, toKeyInvocation } from './request.js';
+import { findObject, parseObjectName, suggestNamespace, toKeyInvocation } from './find-object.js';
 
 /** `kube undelete`: `undelete` of an object's key. A namespace comes back with its contents. */
 export function runKubeUndelete(typed: Invocation): Promise<number> {

@@ -18,10 +18,9 @@ import { findHostEtcd } from '../../../triage/evidence/host/own-member.js';
 import { probeCluster } from '../../../triage/probe.js';
 import { LocalEvidence, listOtherStores } from '../../../triage/probe-backups.js';
 import { fetcherOf } from '../../shared/backup-fetcher.js';
-import type { CommandIo, Invocation } from '../../shared/command.js';
+import { type CommandIo, type Invocation, parseTextFlag } from '../../shared/command.js';
 import { write } from '../../shared/output/write.js';
 import { withProgress } from '../../shared/progress.js';
-import { parseTextFlag } from '../../shared/text-flag.js';
 import type { OpenObjects } from '../open-objects.js';
 
 /** More than this is read only with `--yes`. */

@@ -14,9 +14,8 @@ import { createPrinter } from '../../shared/output/printer.js';
 import { withProgress } from '../../shared/progress.js';
 import { type OpenObjects, withObjects } from '../open-objects.js';
 import { parseWholeClusterFormat } from '../whole-cluster-format.js';
-import { storageJson } from './json.js';
 import { readBackups } from './read-backups.js';
-import type { StorageReport } from './report.js';
+import { type StorageReport, storageJson } from './report.js';
 import { storageText } from './text.js';
 
 /** `kube storage`: how each kind is stored, and what follows for keys and upgrades. */

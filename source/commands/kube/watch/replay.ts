@@ -21,7 +21,7 @@ import { TailPicture } from '../../../kubernetes/tail/tail-picture.js';
 import type { CommandIo } from '../../shared/command.js';
 import { queueMessages } from '../../shared/message-queue.js';
 import { writeHint } from '../../shared/output/hint.js';
-import { describeHole } from '../../watch/hole-text.js';
+import { describeHole } from '../../watch/watch-messages.js';
 import type { TailJournal } from './journal.js';
 
 export interface TailPast {

@@ -1,22 +1,26 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
 import { formatPastRevision } from '../../../base/text/format-past-revision.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { EtcdError, isTransient } from '../../../etcd/client/errors.js';
+import { showAll } from '../../../keyspace/watch/filter.js';
 import { findNamespacesOf } from '../../../kubernetes/objects/guess-keys.js';
 import type { ObjectRange } from '../../../kubernetes/objects/object-source.js';
 import { isOfHelm } from '../../../kubernetes/objects/tables/helm.js';
 import { isViewedByWorkload } from '../../../kubernetes/tail/tail-model.js';
-import { type FlagValues, type Invocation, UsageError } from '../../shared/command.js';
+import { type FlagValues, type Invocation, parseTextFlag, UsageError } from '../../shared/command.js';
 import { findStart, type PastMoment, parseTimeFlag } from '../../shared/moment-flags.js';
+import { parseCountFlag } from '../../shared/numbers.js';
 import { writeHint } from '../../shared/output/hint.js';
+import { createPrinter } from '../../shared/output/printer.js';
 import { linesText } from '../../shared/output/write.js';
 import { CommandPast } from '../../shared/past.js';
-import { parseTextFlag } from '../../shared/text-flag.js';
+import { printChanges } from '../../watch/watch.js';
 import { findRanges, rootOf } from '../get.js';
 import { parseFields, parseLabels } from '../get-request.js';
 import { type OpenObjects, withDecryptedObjects } from '../open-objects.js';
 import { parseTargets, type Targets } from '../targets.js';
-import { printLog } from './log.js';
+import { ChangeSelector, type SelectionRequest } from './change-selector.js';
 import type { TailPast } from './replay.js';
 import { showWorkloads } from './workloads.js';
 
@@ -210,4 +214,30 @@ function describeSubject(
       ...(flags.has('exclude') ? [`except ${flags.get('exclude')}`] : []),
     ].join(' '),
   );
+}
+
+interface LogRequest extends SelectionRequest {
+  readonly past: TailPast | undefined;
+  readonly isJson: boolean;
+}
+
+/** Several kinds share one watch from their first key to their last, so that one revision resumes them in order. */
+function printLog(
+  { client, target }: OpenObjects,
+  invocation: Invocation,
+  request: LogRequest,
+): Promise<number> {
+  const { flags, io } = invocation;
+  const selector = new ChangeSelector(request, flags.has('unhealthy'));
+  const { bounds } = selector;
+  return printChanges(client, target, invocation, {
+    range: { key: rangeStart(bounds[0] ?? ''), rangeEnd: rangeEnd(bounds.at(-1) ?? '') },
+    startRevision: request.past ? request.past.start.revision + 1 : parseCountFlag(flags, 'rev', 0, 1),
+    eventsMax: parseCountFlag(flags, 'max-events', Number.POSITIVE_INFINITY, 1),
+    filter: showAll,
+    showsSecrets: flags.has('show-secrets'),
+    select: (change) => selector.select(change, io.signal),
+    command: 'kube',
+    printer: createPrinter({ flags, io }, request.isJson ? 'json' : 'simple'),
+  });
 }

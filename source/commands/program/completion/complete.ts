@@ -1,7 +1,6 @@
 import { resources } from '../../../kubernetes/codec/resources.js';
 import { targetVersions } from '../../../triage/evidence/upgrade/evidence.js';
 import type { Command, FlagSpec } from '../../shared/command.js';
-import { nextOperands } from './operands.js';
 
 export interface Suggestion {
   readonly word: string;
@@ -173,3 +172,21 @@ async function completeKind(kind: string, typed: Typed, vocabulary: Vocabulary):
 
 const withPrefix = (prefix: string, values: readonly Suggestion[]): readonly Suggestion[] =>
   values.map(({ word, meaning }) => ({ word: `${prefix}${word}`, meaning }));
+
+const isFixed = (word: string): boolean => /^[a-z]/u.test(word);
+
+/**
+ * Returns the operands that can follow the `given` operands. `operands` is the text of the help: `KEY
+ * [RANGE_END]`, `[MEMBER...]` or `save FILE | status FILE`. Words in lower case stand for themselves, others
+ * for a kind of value.
+ */
+export function nextOperands(operands: string, given: readonly string[]): readonly string[] {
+  const forms = operands.replace(/^\[(.* \| .*)\]$/su, '$1').split(' | ');
+  const next = forms.flatMap((form) => {
+    const words = form.split(' ').map((word) => word.replace(/[[\].]/gu, ''));
+    const fits = given.every((word, index) => !isFixed(words[index] ?? '') || words[index] === word);
+    const last = form.endsWith('...') || form.endsWith('...]') ? words.at(-1) : undefined;
+    return fits ? [words[given.length] ?? last ?? ''] : [];
+  });
+  return [...new Set(next)].filter((word) => word !== '');
+}

@@ -2,7 +2,7 @@ import type { Command } from '../../shared/command.js';
 import { connectionFlags, connectionOrder } from '../../shared/connection-flags.js';
 import { informationFlags } from '../../shared/information-flags.js';
 import { groupCommands } from '../command-groups.js';
-import { listExitCodes } from '../exit-codes.js';
+import { listExitCodes } from '../help.js';
 import {
   commandLine,
   commandWord,

@@ -16,6 +16,7 @@ import {
 import type { UsageSurvey } from '../../../keyspace/search/usage-groups.js';
 import type { UsageQuery } from '../../../keyspace/search/usage-survey.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
+import { confirmCost } from '../../shared/ask-line.js';
 import type { FlagValues, Invocation } from '../../shared/command.js';
 import type { ConnectionTarget } from '../../shared/connection.js';
 import { explainNoKeys } from '../../shared/no-keys.js';
@@ -25,7 +26,6 @@ import { createPrinter } from '../../shared/output/printer.js';
 import { tableText } from '../../shared/output/table.js';
 import type { CommandPast } from '../../shared/past.js';
 import { ProgressLine } from '../../shared/progress.js';
-import { confirmCost } from '../../shared/read-cost.js';
 import { DamageTally } from '../damage-tally.js';
 import { describeFlood, describeRest, describeStoredHistory, notesText, readBytesInUse } from './notes.js';
 import { buildUsageTable, describeUsage, sortRows } from './table.js';

@@ -7,12 +7,12 @@ import { describeKeyUsage } from '../../../keyspace/history/describe-key-usage.j
 import { type KeySize, type KeyUsage, measureKeyUsage } from '../../../keyspace/history/key-usage.js';
 import { planKeyUsage } from '../../../keyspace/history/key-usage-plan.js';
 import { createPacedReads } from '../../../keyspace/paced-reads.js';
+import { confirmCost } from '../../shared/ask-line.js';
 import type { Invocation } from '../../shared/command.js';
 import { createPrinter, type Result } from '../../shared/output/printer.js';
 import { rightAligned } from '../../shared/output/table.js';
 import { linesText, write } from '../../shared/output/write.js';
 import { withProgress } from '../../shared/progress.js';
-import { confirmCost } from '../../shared/read-cost.js';
 
 export async function showLargestKeys(
   client: EtcdClient,

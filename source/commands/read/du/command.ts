@@ -1,13 +1,18 @@
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
-import type { ByteString } from '../../../base/bytes/byte-string.js';
-import { fromBytes } from '../../../base/bytes/byte-string.js';
+import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
 import { keyText } from '../../../base/text/safe-text.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 import { toPrefixRanges } from '../../../keyspace/history/replay-revisions.js';
 import type { UsageBy } from '../../../keyspace/search/usage-groups.js';
 import type { UsageQuery } from '../../../keyspace/search/usage-survey.js';
 import { defaultSeparator } from '../../../keyspace/tree/separator.js';
-import { type Command, type FlagValues, type Invocation, UsageError } from '../../shared/command.js';
+import {
+  type Command,
+  type FlagValues,
+  type Invocation,
+  parseTextFlag,
+  UsageError,
+} from '../../shared/command.js';
 import { withClient } from '../../shared/connection.js';
 import { withConsistency } from '../../shared/consistency.js';
 import { fileFlag, identityFlag } from '../../shared/file-flag.js';
@@ -17,7 +22,6 @@ import { parseCountFlag } from '../../shared/numbers.js';
 import { formatFlag } from '../../shared/output/format.js';
 import { incompletePast, pastBackupsFlag } from '../../shared/past.js';
 import { createSeparatorFlag, parseSeparatorFlag } from '../../shared/separator-flag.js';
-import { parseTextFlag } from '../../shared/text-flag.js';
 import { showUsage } from './by-group.js';
 import { showLargestKeys } from './by-key.js';
 

@@ -22,9 +22,8 @@ import { type HostFiles, openHost } from '../../../host/host-files.js';
 import { observe } from '../../../host/observe.js';
 import { findValue } from '../../../host/probe-result.js';
 import { findLogWithoutBase } from '../../../local/salvage/groups.js';
-import type { FlagValues } from '../command.js';
+import { type FlagValues, parseTextFlag } from '../command.js';
 import { backupsFlag } from '../salvage-flags.js';
-import { parseTextFlag } from '../text-flag.js';
 
 export type LogPlace =
   | { readonly kind: 'host' }
