@@ -3,7 +3,6 @@
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { clampIndex, listWindow } from '../../base/text/list-window.js';
 import { directoriesAbove } from '../../keyspace/tree/child.js';
-import type { Intent } from '../state/intent.js';
 import { type Step, step } from '../state/step.js';
 import { findGoneRows } from './gone-rows.js';
 import { type RowName, rowAt, rowCount, rowIndex, rowName, type TreeRow } from './rows.js';
@@ -184,10 +183,7 @@ function continueVisibleListings(state: KeysState): KeysStep {
  * Asks the value pane to show the selected key. A match is shown only in the preview, because a better match
  * can arrive at any time, and must not replace a value that the user has opened.
  */
-export function showCursorKey(state: KeysState): {
-  readonly state: KeysState;
-  readonly intents: readonly Intent[];
-} {
+export function showCursorKey(state: KeysState): Pick<KeysStep, 'state' | 'intents'> {
   const { search } = state;
   if (search === undefined ? cursorRow(state) === undefined : !state.isPreviewVisible) {
     return { state, intents: [] };

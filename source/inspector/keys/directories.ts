@@ -11,7 +11,7 @@ import { ChildrenDraft, withChildren } from './children-draft.js';
 import { type KeysStep, pageSize, settleCursor } from './cursor.js';
 import { withEarlyChildren } from './early-children.js';
 import { hasChild } from './gone-rows.js';
-import type { KeysEffect, KeysEvent, KeysState } from './state.js';
+import type { EventOf, KeysEffect, KeysState } from './state.js';
 import {
   type Directory,
   directoryName,
@@ -205,9 +205,7 @@ function removeMissingChildren(
   }
 }
 
-type ListingEvent = Extract<KeysEvent, { type: 'children-listed' }>;
-
-export function applyListing(state: KeysState, event: ListingEvent): KeysStep {
+export function applyListing(state: KeysState, event: EventOf<'children-listed'>): KeysStep {
   const directory = state.tree.directories.get(event.path);
   if (directory === undefined || directory.listing !== event.listing) {
     return step(state);
@@ -307,7 +305,7 @@ export function retryFailedDirectories(state: KeysState): KeysStep {
  */
 export function addSeenDirectories(
   state: KeysState,
-  { listing, paths }: Extract<KeysEvent, { type: 'directories-seen' }>,
+  { listing, paths }: EventOf<'directories-seen'>,
 ): KeysStep {
   const root = state.tree.directories.get('');
   if (root?.listing !== listing || root.isOutdated || root.reading.kind === 'done') {
@@ -391,7 +389,7 @@ export function showGrantedDirectories(
 /** Stores the count of a directory if nothing changed there meanwhile, because totals must be exact. */
 export function applyDirectoryCount(
   state: KeysState,
-  { path, count, changedAt }: Extract<KeysEvent, { type: 'directory-counted' }>,
+  { path, count, changedAt }: EventOf<'directory-counted'>,
 ): KeysStep {
   const above = directoriesAbove(path, state.tree.separator).at(-2) ?? '';
   const parent = state.tree.directories.get(above);

@@ -6,7 +6,7 @@ import { directoriesAbove } from '../../keyspace/tree/child.js';
 import { step } from '../state/step.js';
 import type { KeysStep } from './cursor.js';
 import { findSelectedKey, type LargestKeys, moveKeySelection, withStage } from './largest-keys.js';
-import type { KeysState, UsageEvent } from './state.js';
+import type { KeysState, SoughtRow, UsageEvent } from './state.js';
 import {
   findInnerQuestion,
   findKeysPrefix,
@@ -136,9 +136,7 @@ function leaveUsage(state: KeysState, outer: KeysUsage | undefined): KeysStep {
   return measureUsage(state, outer.question, outer.outer);
 }
 
-interface UsagePlace {
-  readonly path: ByteString;
-  readonly isDirectory: boolean;
+interface UsagePlace extends SoughtRow {
   readonly above: readonly ByteString[];
 }
 

@@ -46,7 +46,7 @@ import { followMatch, type KeysSearch, markDeletedMatches, moveMatchSelection, n
 import { applyGuessedSeparator, changeSeparator } from './separator.js';
 import { openSingleRoot } from './single-root.js';
 import { dropOutdatedSizes, reduceSizing } from './sizing.js';
-import type { KeysEffect, KeysEvent, KeysState, SoughtRow } from './state.js';
+import type { EventOf, KeysEffect, KeysEvent, KeysState, SoughtRow } from './state.js';
 import { directoryName, withDirectory } from './tree.js';
 import { followVisibleValues } from './visible-values.js';
 import {
@@ -60,8 +60,6 @@ import {
 export { initialKeys, type KeysEffect, type KeysEvent, type KeysState } from './state.js';
 
 const stopSearch: KeysEffect = { type: 'stop-search' };
-
-type EventOf<Type extends KeysEvent['type']> = Extract<KeysEvent, { type: Type }>;
 
 function settleStep(before: KeysState, { state, effects }: UnsettledStep): KeysStep {
   return settleCursor(before, state, effects);
@@ -619,7 +617,7 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
     case 'sizing-left':
       return reduceSizing(state, event);
     case 'change-wanted':
-      return requestChange(state, event.action);
+      return requestChange(state, event);
     case 'usage-entered':
       return goToUsageRow(state);
     case 'end-wanted':
@@ -639,10 +637,8 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
   }
 };
 
-type Action = Extract<Intent, { type: 'change-keys' }>['action'];
-
 /** Hands the selected row to the actions. */
-function requestChange(state: KeysState, action: Action): KeysStep {
+function requestChange(state: KeysState, { action }: EventOf<'change-wanted'>): KeysStep {
   if (state.largestKeys !== undefined) {
     return step(state);
   }

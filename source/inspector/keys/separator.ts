@@ -6,7 +6,7 @@ import { guessSeparator, noSeparator } from '../../keyspace/tree/separator.js';
 import { step } from '../state/step.js';
 import { cursorRow, type KeysStep, settleCursor } from './cursor.js';
 import { openDirectory, revealKey } from './directories.js';
-import type { KeysEffect, KeysEvent, KeysState } from './state.js';
+import type { EventOf, KeysEffect, KeysState } from './state.js';
 
 /** Number of keys that the guess looks at. */
 const guessKeysMax = 500;
@@ -66,10 +66,7 @@ function forgetListings({ tree }: KeysState): readonly KeysEffect[] {
 }
 
 /** Reads the tree again with the chosen separator. The cursor stays on its key. */
-export function changeSeparator(
-  before: KeysState,
-  { separator }: Extract<KeysEvent, { type: 'separator-chosen' }>,
-): KeysStep {
+export function changeSeparator(before: KeysState, { separator }: EventOf<'separator-chosen'>): KeysStep {
   const state = { ...before, isSeparatorChosen: true };
   if (separator === state.tree.separator) {
     return step(state);

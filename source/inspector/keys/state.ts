@@ -188,10 +188,16 @@ export type KeysEvent =
   | { readonly type: 'search-begun' }
   | { readonly type: 'search-typed'; readonly text: string }
   | { readonly type: 'search-entered' }
-  | { readonly type: 'search-left' }
   | { readonly type: 'search-found'; readonly progress: SearchProgress }
   /** Switches between names and values. Without a search, it begins a search in values. */
   | { readonly type: 'search-switched' }
+  | WideEvent
+  | MarksEvent
+  | ComparisonEvent
+  | SizingEvent
+  | UsageEvent;
+
+export type WideEvent =
   /** Searches on the server, below the directory of the cursor or everywhere. */
   | {
       readonly type: 'search-widened';
@@ -205,16 +211,15 @@ export type KeysEvent =
       readonly isCheap: boolean;
     }
   | { readonly type: 'search-agreed' }
+  | { readonly type: 'search-left' }
   | {
       readonly type: 'search-progressed';
       readonly matches: readonly SearchMatch[];
       readonly report: SearchReport;
     }
-  | { readonly type: 'search-failed'; readonly reason: string }
-  | MarksEvent
-  | ComparisonEvent
-  | SizingEvent
-  | UsageEvent;
+  | { readonly type: 'search-failed'; readonly reason: string };
+
+export type EventOf<Type extends KeysEvent['type']> = Extract<KeysEvent, { type: Type }>;
 
 export type MarksEvent =
   | { readonly type: 'mark-toggled' }

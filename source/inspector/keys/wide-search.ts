@@ -11,18 +11,7 @@ import {
   type WideSearch,
   withReport,
 } from './search.js';
-import type { KeysEvent, KeysState } from './state.js';
-
-type EventOf<Type extends KeysEvent['type']> = Extract<KeysEvent, { type: Type }>;
-
-type WideEvent = EventOf<
-  | 'search-widened'
-  | 'search-planned'
-  | 'search-agreed'
-  | 'search-progressed'
-  | 'search-failed'
-  | 'search-left'
->;
+import type { EventOf, KeysState, WideEvent } from './state.js';
 
 export function reduceWideSearch(state: KeysState, event: WideEvent): KeysStep {
   const { search } = state;

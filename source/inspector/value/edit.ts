@@ -13,7 +13,7 @@ import { mapProse } from '../../messages/message.js';
 import type { ShortcutRefusal } from '../keymap/binding.js';
 import { advise, formatRefusal, isRefusal } from '../keymap/refusal.js';
 import { writesForbiddenText } from '../state/session.js';
-import { type Step, step } from '../state/step.js';
+import { step } from '../state/step.js';
 import {
   type Conflict,
   type Deletion,
@@ -25,9 +25,7 @@ import {
   lostRevision,
   type UndoTarget,
 } from './edit-state.js';
-import { isMasked, type ValueEffect, type ValueState } from './state.js';
-
-type ValueStep = Step<ValueState, ValueEffect>;
+import { isMasked, type ValueState, type ValueStep } from './state.js';
 
 /** Changes work on the bytes that etcd has. The plaintext of an encrypted value is only shown. */
 const withStoredBytes = (shown: StoredValue): StoredValue => ({

@@ -3,8 +3,8 @@
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { kubectlLine } from '../../kubernetes/codec/kubectl.js';
 import { isRegistryKey, registryKey } from '../../kubernetes/codec/registry-key.js';
-import { type Step, step } from '../state/step.js';
-import { currentFormat, shownContent, storedValue, type ValueEffect, type ValueState } from './state.js';
+import { step } from '../state/step.js';
+import { currentFormat, shownContent, storedValue, type ValueState, type ValueStep } from './state.js';
 
 /** Flags that make `kubectl` print the same text. By default it omits the managed fields. */
 function outputFlags(state: ValueState): readonly string[] {
@@ -42,7 +42,7 @@ export function explainNoKubectl(state: ValueState): string | undefined {
   return typeof kubectl === 'string' ? kubectl : undefined;
 }
 
-export function copyKubectl(state: ValueState): Step<ValueState, ValueEffect> {
+export function copyKubectl(state: ValueState): ValueStep {
   const kubectl = kubectlCommand(state);
   if (typeof kubectl === 'string') {
     return step(state);

@@ -7,9 +7,9 @@ import {
   type StoredValue,
   type ValueContent,
 } from '../../keyspace/values/content.js';
-import { type Step, step } from '../state/step.js';
+import { step } from '../state/step.js';
 import { isSamePair, largePair, pastContent } from './history.js';
-import type { ValueEffect, ValueEvent, ValueState } from './state.js';
+import type { EventOf, ValueState, ValueStep } from './state.js';
 
 /** The shown content first, then the live content if the history hides it. */
 const listContents = (state: ValueState): readonly ValueContent[] =>
@@ -36,7 +36,7 @@ function keepNatures(state: ValueState): Natures {
  * Starts to analyse the next large value, and the comparison that the shown diff needs once the value itself
  * is analysed. Stops work that is no longer needed.
  */
-export function requestLargeWork(state: ValueState): Step<ValueState, ValueEffect> {
+export function requestLargeWork(state: ValueState): ValueStep {
   const { key = '', past, large } = state;
   const { preparing, comparing } = large;
   const waiting = listAwaitedValues(state);
@@ -64,7 +64,7 @@ export function addUpcoming({ live, large }: ValueState, stored: StoredValue): r
 /** Shows an analysed value, unless another value is needed by now. */
 export function showPreparedValue(
   state: ValueState,
-  { value, nature }: Extract<ValueEvent, { type: 'value-prepared' }>,
+  { value, nature }: EventOf<'value-prepared'>,
 ): ValueState {
   const { key = '', live, past, view, large } = state;
   if (value !== large.preparing) {
@@ -83,10 +83,7 @@ export function showPreparedValue(
 }
 
 /** Shows a finished comparison, unless another comparison is needed by now. */
-export function showComparison(
-  state: ValueState,
-  { comparison }: Extract<ValueEvent, { type: 'values-compared' }>,
-): ValueState {
+export function showComparison(state: ValueState, { comparison }: EventOf<'values-compared'>): ValueState {
   const { past, large } = state;
   if (past === undefined || large.comparing === undefined || !isSamePair(comparison, large.comparing)) {
     return state;

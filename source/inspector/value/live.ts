@@ -3,12 +3,9 @@
 import { chooseCountdownMs } from '../../keyspace/leases/read-lease.js';
 import { isStored, prepareContent, type StoredValue } from '../../keyspace/values/content.js';
 import type { Intent } from '../state/intent.js';
-import { type Step, step } from '../state/step.js';
+import { step } from '../state/step.js';
 import { addUpcoming } from './large-values.js';
-import type { LeaseLife, LiveValue, ValueEffect, ValueEvent, ValueState } from './state.js';
-
-type ValueStep = Step<ValueState, ValueEffect>;
-type EventOf<Type extends ValueEvent['type']> = Extract<ValueEvent, { type: Type }>;
+import type { EventOf, LeaseLife, LiveValue, ValueState, ValueStep } from './state.js';
 
 type LiveEvent = EventOf<
   'second-passed' | 'value-read' | 'value-changed' | 'value-failed' | 'lease-read' | 'value-reload'

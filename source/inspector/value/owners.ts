@@ -6,11 +6,9 @@ import { safeText } from '../../base/text/safe-text.js';
 import { type OwnerReference, type Owners, ownersOf } from '../../kubernetes/codec/owners.js';
 import { registryKey } from '../../kubernetes/codec/registry-key.js';
 import type { Intent } from '../state/intent.js';
-import { type Step, step } from '../state/step.js';
+import { step } from '../state/step.js';
 import type { OwnerEvent, OwnerFate, OwnerSearch } from './owner-search.js';
-import { shownContent, storedValue, type ValueEffect, type ValueState } from './state.js';
-
-type OwnerStep = Step<ValueState, ValueEffect>;
+import { shownContent, storedValue, type ValueState, type ValueStep } from './state.js';
 
 const noOwners: Owners = ownersOf(undefined);
 
@@ -57,7 +55,7 @@ function followOwner(reference: OwnerReference, fate: OwnerFate): readonly Inten
   return isThere ? [{ type: 'reveal-key', key: fate.key }, ...notice] : notice;
 }
 
-function requestOwners(state: ValueState): OwnerStep {
+function requestOwners(state: ValueState): ValueStep {
   const { key, moment } = state;
   const { references } = shownOwners(state);
   const text = key === undefined ? '' : Buffer.from(toBytes(key)).toString();
@@ -72,7 +70,7 @@ function requestOwners(state: ValueState): OwnerStep {
 }
 
 /** Goes to a single owner at once. With several, the user chooses one. */
-function showFoundOwners(state: ValueState, search: OwnerSearch, fates: readonly OwnerFate[]): OwnerStep {
+function showFoundOwners(state: ValueState, search: OwnerSearch, fates: readonly OwnerFate[]): ValueStep {
   const [reference, ...more] = search.references;
   const [fate] = fates;
   if (reference === undefined || fate === undefined) {
@@ -84,7 +82,7 @@ function showFoundOwners(state: ValueState, search: OwnerSearch, fates: readonly
   return step({ ...state, owners: undefined }, [], followOwner(reference, fate));
 }
 
-function followChosenOwner(state: ValueState, { references, fates, selected }: OwnerSearch): OwnerStep {
+function followChosenOwner(state: ValueState, { references, fates, selected }: OwnerSearch): ValueStep {
   const [reference, fate] = [references[selected], fates?.[selected]];
   if (reference === undefined || fate === undefined) {
     return step(state);
@@ -92,7 +90,7 @@ function followChosenOwner(state: ValueState, { references, fates, selected }: O
   return step({ ...state, owners: undefined }, [], followOwner(reference, fate));
 }
 
-export function reduceOwners(state: ValueState, event: OwnerEvent): OwnerStep {
+export function reduceOwners(state: ValueState, event: OwnerEvent): ValueStep {
   const { owners } = state;
   if (event.type === 'owners-wanted') {
     return requestOwners(state);

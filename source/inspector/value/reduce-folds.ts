@@ -1,7 +1,7 @@
 import { lineCount, type TextDocument, type ValueDocument } from '../../keyspace/values/document.js';
 import type { ShortcutRefusal } from '../keymap/binding.js';
 import { advise } from '../keymap/refusal.js';
-import { type Step, step } from '../state/step.js';
+import { step } from '../state/step.js';
 import { clipboardBytesMax, explainCopyLimit } from '../ui/clipboard.js';
 import { clampView } from './cursor.js';
 import {
@@ -21,8 +21,8 @@ import {
   type FoldEvent,
   isMasked,
   shownDocument,
-  type ValueEffect,
   type ValueState,
+  type ValueStep,
   type ValueView,
 } from './state.js';
 
@@ -97,7 +97,7 @@ export function foldedText(state: ValueState): string {
   return `${folds.heads.length.toLocaleString('en')} blocks folded`;
 }
 
-function copyLine(state: ValueState): Step<ValueState, ValueEffect> {
+function copyLine(state: ValueState): ValueStep {
   const { cursor } = state.view;
   const document = shownDocument(state);
   if (explainNoLine(state) !== undefined || document?.kind !== 'text') {
@@ -141,7 +141,7 @@ function applyFoldEvent(document: TextDocument, { cursor, viewport }: ValueView,
   }
 }
 
-export function reduceFolds(state: ValueState, event: FoldEvent): Step<ValueState, ValueEffect> {
+export function reduceFolds(state: ValueState, event: FoldEvent): ValueStep {
   if (event.type === 'line-copied') {
     return copyLine(state);
   }

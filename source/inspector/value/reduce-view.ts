@@ -6,7 +6,7 @@ import {
   type ValueDocument,
   type ValueFormat,
 } from '../../keyspace/values/document.js';
-import { type Step, step } from '../state/step.js';
+import { step } from '../state/step.js';
 import { clampView, moveCursor, moveCursorToEnd, moveCursorToStart } from './cursor.js';
 import { bodyRowCount } from './facts.js';
 import { noFolds } from './folds.js';
@@ -17,26 +17,11 @@ import {
   isDiff,
   shownContent,
   shownDocument,
-  type ValueEffect,
-  type ValueEvent,
   type ValueState,
+  type ValueStep,
   type ValueView,
+  type ViewEvent,
 } from './state.js';
-
-type ViewEvent = Extract<
-  ValueEvent,
-  {
-    type:
-      | 'value-resized'
-      | 'value-scrolled'
-      | 'value-start'
-      | 'value-end'
-      | 'wrap-toggled'
-      | 'format-cycled'
-      | 'hex-toggled'
-      | 'mask-toggled';
-  }
->;
 
 /**
  * The view of another key: only the format that the user chose and the layout of the pane stay. Without a
@@ -113,7 +98,7 @@ function resizePane(state: ValueState, columns: number, rows: number): ValueView
   return realignRows({ ...state.view, paneRows, viewport }, shownDocument(state));
 }
 
-export function reduceView(state: ValueState, event: ViewEvent): Step<ValueState, ValueEffect> {
+export function reduceView(state: ValueState, event: ViewEvent): ValueStep {
   const { view } = state;
   const document = shownDocument(state);
   switch (event.type) {

@@ -1,7 +1,7 @@
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import type { ValueFormat } from '../../keyspace/values/document.js';
 import { registryKey } from '../../kubernetes/codec/registry-key.js';
-import { type Reduce, type Step, step } from '../state/step.js';
+import { type Reduce, step } from '../state/step.js';
 import { moveCursorToStart } from './cursor.js';
 import { interruptEdit, reduceEdit } from './edit.js';
 import {
@@ -23,6 +23,7 @@ import { fitView, reduceView, resetView } from './reduce-view.js';
 import { requestSave } from './save.js';
 import { reduceSearch, repeatSearch } from './search.js';
 import {
+  type EventOf,
   initialLive,
   isListing,
   shownContent,
@@ -31,10 +32,8 @@ import {
   type ValueEffect,
   type ValueEvent,
   type ValueState,
+  type ValueStep,
 } from './state.js';
-
-type ValueStep = Step<ValueState, ValueEffect>;
-type EventOf<Type extends ValueEvent['type']> = Extract<ValueEvent, { type: Type }>;
 
 /** Reads a key at a moment, and drops everything that was shown of the previous key. */
 function readKey(
@@ -293,7 +292,7 @@ function openHistory(state: ValueState, compare: Compare, hasList: boolean): Val
       ]);
 }
 
-function reduceHistory(state: ValueState, event: HistoryEvent): Step<ValueState, ValueEffect> {
+function reduceHistory(state: ValueState, event: HistoryEvent): ValueStep {
   const { key = '', past } = state;
   if (event.type === 'history-listed' && past?.list === undefined) {
     // A history without a list has not described its revisions, so it is read again.

@@ -2,16 +2,14 @@ import { formatNumber } from '../../base/text/quantities.js';
 import { bytesPerLine, type ValueDocument, wrapDescription } from '../../keyspace/values/document.js';
 import type { ShortcutRefusal } from '../keymap/binding.js';
 import { advise } from '../keymap/refusal.js';
-import { type Step, step } from '../state/step.js';
+import { step } from '../state/step.js';
 import { clampView } from './cursor.js';
 import { countUpTo, type FoundHits } from './finder.js';
 import { shownLine } from './folds.js';
 import { openLine } from './reduce-folds.js';
 import type { SearchEvent, ValueSearch } from './search-events.js';
-import { isMasked, shownDocument, type ValueEffect, type ValueState, type ValueView } from './state.js';
+import { isMasked, shownDocument, type ValueState, type ValueStep, type ValueView } from './state.js';
 import { isAfter, lastScreen, movePlace, type Viewport, type ViewportPosition } from './viewport.js';
-
-type ValueStep = Step<ValueState, ValueEffect>;
 
 export function explainNoSearch(state: ValueState): ShortcutRefusal | undefined {
   if (isMasked(state)) {

@@ -15,6 +15,7 @@ import {
 } from '../../keyspace/values/document.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
+import type { Step } from '../state/step.js';
 import type { EditEffect, EditEvent, EditState } from './edit-state.js';
 import { noFolds } from './folds.js';
 import type { HistoryEvent, PastState } from './history.js';
@@ -131,6 +132,15 @@ export type ValueEvent =
   | { readonly type: 'value-prepared'; readonly value: Uint8Array; readonly nature: ValueNature }
   /** The difference between two large values. */
   | { readonly type: 'values-compared'; readonly comparison: Comparison }
+  | ViewEvent
+  | { readonly type: 'preview-changed'; readonly isPreview: boolean }
+  | { readonly type: 'kubectl-copied' }
+  | { readonly type: 'save-wanted' }
+  /** Offers to bring back the key, which is gone. */
+  | { readonly type: 'restore-wanted' }
+  | { readonly type: 'value-reload' };
+
+export type ViewEvent =
   | { readonly type: 'value-resized'; readonly columns: number; readonly rows: number }
   /** Moves the cursor, and scrolls if needed. */
   | { readonly type: 'value-scrolled'; readonly by: number }
@@ -139,13 +149,7 @@ export type ValueEvent =
   | { readonly type: 'wrap-toggled' }
   | { readonly type: 'format-cycled' }
   | { readonly type: 'hex-toggled' }
-  | { readonly type: 'mask-toggled' }
-  | { readonly type: 'preview-changed'; readonly isPreview: boolean }
-  | { readonly type: 'kubectl-copied' }
-  | { readonly type: 'save-wanted' }
-  /** Offers to bring back the key, which is gone. */
-  | { readonly type: 'restore-wanted' }
-  | { readonly type: 'value-reload' };
+  | { readonly type: 'mask-toggled' };
 
 export type ValueEffect =
   | EditEffect
@@ -184,6 +188,9 @@ export type ValueEffect =
       readonly key: ByteString;
       readonly pair: ValuePair | undefined;
     };
+
+export type ValueStep = Step<ValueState, ValueEffect>;
+export type EventOf<Type extends ValueEvent['type']> = Extract<ValueEvent, { type: Type }>;
 
 export const initialLive: LiveValue = {
   content: { kind: 'reading' },

@@ -1,5 +1,4 @@
-import type { ByteString } from '../../base/bytes/byte-string.js';
-import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import { chooseFolds, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
 import { findLastShown, findNextShown, IncrementalFilter } from '../../keyspace/watch/incremental-filter.js';
@@ -24,7 +23,7 @@ import {
   selectEntry,
   settleSelection,
 } from './selection.js';
-import type { LogBeginning, WatchEffect, WatchEvent, WatchState, WatchStream } from './state.js';
+import type { DialogEvent, LogBeginning, WatchEffect, WatchEvent, WatchState, WatchStream } from './state.js';
 import {
   hideTail,
   reduceTail,
@@ -521,30 +520,6 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
       return reduceDialog(state, event);
   }
 };
-
-type DialogEvent = Extract<
-  WatchEvent,
-  {
-    type:
-      | 'detail-opened'
-      | 'detail-moved'
-      | 'secret-toggled'
-      | 'managers-toggled'
-      | 'noise-opened'
-      | 'noise-moved'
-      | 'noise-toggled'
-      | 'top-opened'
-      | 'top-changed'
-      | 'top-moved'
-      | 'top-chosen'
-      | 'top-followed'
-      | 'top-left'
-      | 'load-sampled'
-      | 'watch-dialog-left'
-      | 'export-asked'
-      | 'export-ended';
-  }
->;
 
 function reduceDialog(state: WatchState, event: DialogEvent): WatchStep {
   const { dialog } = state;

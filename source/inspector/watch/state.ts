@@ -126,8 +126,12 @@ export type WatchEvent =
   | { readonly type: 'list-restored' }
   | { readonly type: 'watch-widened' }
   | { readonly type: 'types-cycled' }
+  | { readonly type: 'folds-toggled' }
   | { readonly type: 'follow-toggled' }
   | { readonly type: 'change-revealed' }
+  | DialogEvent;
+
+export type DialogEvent =
   | { readonly type: 'detail-opened' }
   | { readonly type: 'detail-moved'; readonly by: 1 | -1 }
   | { readonly type: 'secret-toggled' }
@@ -135,7 +139,6 @@ export type WatchEvent =
   | { readonly type: 'noise-opened' }
   | { readonly type: 'noise-moved'; readonly by: number }
   | { readonly type: 'noise-toggled' }
-  | { readonly type: 'folds-toggled' }
   | { readonly type: 'top-opened' }
   | { readonly type: 'top-changed'; readonly what: 'dimension' | 'window' | 'order' }
   | { readonly type: 'top-moved'; readonly by: number }

@@ -30,9 +30,7 @@ interface Names {
   readonly keys?: readonly FoundKey[];
 }
 
-interface Candidate {
-  readonly path: ByteString;
-  readonly isDirectory: boolean;
+interface Candidate extends Pick<SearchMatch, 'path' | 'isDirectory'> {
   readonly getDetail: () => string;
 }
 

@@ -24,7 +24,6 @@ import {
 import { bytesText } from './rows.js';
 
 type KeysDialog = DialogModel<KeysState, KeysEvent>;
-type KeysBinding = KeysDialog['bindings'][number];
 
 const keysWidth = 12;
 const bytesWidth = 18;
@@ -170,7 +169,7 @@ const explainNoKeys = ({ usage }: KeysState): string | undefined =>
 const explainNoFailure = ({ usage }: KeysState): string | undefined =>
   usage?.failure === undefined ? 'Nothing failed.' : undefined;
 
-const bindings: readonly KeysBinding[] = [
+const bindings: KeysDialog['bindings'] = [
   {
     keys: ['return', 'right', 'l'],
     action: 'keys.usage-open',

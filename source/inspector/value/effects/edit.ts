@@ -13,6 +13,7 @@ import { layOutJson } from '../../../base/text/one-line-json.js';
 import { plainText } from '../../../base/text/plain-text.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import type { StoredValue } from '../../../keyspace/values/content.js';
 import { renderForCaller } from '../../../messages/caller.js';
 import { createKeysCommand } from '../../../messages/typed-command.js';
 import { checkPlanned } from '../../effects/check-planned.js';
@@ -93,10 +94,7 @@ function suffixOf(text: Uint8Array): string {
 
 type UndoEffect = Extract<EditEffect, { type: 'plan-undo' }>;
 
-interface Prior {
-  readonly value: Uint8Array;
-  readonly lease: bigint;
-}
+type Prior = Pick<StoredValue, 'value' | 'lease'>;
 
 /** Undefined if the key did not exist. */
 async function readPrior({ key, target }: UndoEffect, services: Services): Promise<Prior | undefined> {

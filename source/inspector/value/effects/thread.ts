@@ -16,20 +16,9 @@ import type {
 /** Source code of the thread, inserted by the build. Without a build, the thread loads `worker.ts`. */
 declare const __ETCDSCOPE_VALUE_WORKER__: string | undefined;
 
-export interface ValueJob {
-  readonly kind: 'nature';
-  readonly key: ByteString;
-  readonly value: Uint8Array;
-}
-
-export interface ComparisonJob {
-  readonly kind: 'comparison';
-  readonly key: ByteString;
-  readonly before: Uint8Array | undefined;
-  readonly after: Uint8Array | undefined;
-}
-
-export type Job = ValueJob | ComparisonJob;
+export type Job =
+  | { readonly kind: 'nature'; readonly key: ByteString; readonly value: Uint8Array }
+  | ({ readonly kind: 'comparison'; readonly key: ByteString } & ValuePair);
 
 export type PreparedPart =
   /** Part of a document's text. */

@@ -10,9 +10,7 @@ import type { OwnerSearch } from '../owner-search.js';
 import { fateText, ownerName } from '../owners.js';
 import type { ValueEvent, ValueState } from '../state.js';
 
-type OwnersBinding = Binding<ValueState, ValueEvent>;
-
-const bindings: readonly OwnersBinding[] = [
+const bindings: readonly Binding<ValueState, ValueEvent>[] = [
   {
     keys: ['return'],
     action: 'value.go-to-owner',

@@ -17,7 +17,7 @@ import {
   type ValueDocument,
   wrapDescription,
 } from '../../../keyspace/values/document.js';
-import { countUpTo } from '../finder.js';
+import { countUpTo, type FoundHits } from '../finder.js';
 import { foldEnd } from '../folds.js';
 import { isAfter, nextRow, rowLength, type Viewport, type ViewportPosition } from '../viewport.js';
 
@@ -40,9 +40,7 @@ interface Token {
 }
 
 /** The hits of a search, and the index of the selected hit. */
-export interface Hits {
-  readonly starts: Uint32Array;
-  readonly length: number;
+export interface Hits extends Pick<FoundHits, 'starts' | 'length'> {
   readonly at: number | undefined;
 }
 

@@ -6,6 +6,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { hunksOf, linesOf } from '../../../keyspace/history/hunks.js';
 import { cutToDifference, fitChangedLines } from '../../../keyspace/history/summarise-text.js';
 import { diffLines, diffStoredValues, diffValues } from '../../../keyspace/history/value-diff.js';
+import type { ValuePair } from '../../../keyspace/values/content.js';
 import { describeValue, type KubeObject } from '../../../kubernetes/codec/describe.js';
 import { describeReencryption } from '../../../kubernetes/codec/describe-storage.js';
 import { type Change, diffObjects, pathText } from '../../../kubernetes/codec/diff.js';
@@ -186,7 +187,7 @@ const textOf = (bytes: Uint8Array | undefined): string => new TextDecoder().deco
 const unpackedMax = 1_000_000;
 
 /** Compares values that are not objects of Kubernetes: as JSON, as lines of text, or as bytes. */
-function plainRows({ before, after }: ComparedValues, columns: number): readonly Row[] {
+function plainRows({ before, after }: ValuePair, columns: number): readonly Row[] {
   if (isPlainText(before) && isPlainText(after)) {
     const rows = textRows(textOf(before), textOf(after), columns);
     if (rows.length > 0) {
@@ -208,12 +209,6 @@ function rewrittenRows(before: Uint8Array, after: Uint8Array, columns: number): 
 
 const maskedRow: Row = [span('The value is masked.', 'dim')];
 
-/** The two values to compare; undefined if the key did not exist. */
-export interface ComparedValues {
-  readonly before: Uint8Array | undefined;
-  readonly after: Uint8Array | undefined;
-}
-
 function parseObject(bytes: Uint8Array | undefined): KubeObject | undefined {
   const value = bytes === undefined ? undefined : describeValue(bytes);
   return value?.kind === 'object' ? value : undefined;
@@ -225,7 +220,7 @@ function parseObject(bytes: Uint8Array | undefined): KubeObject | undefined {
  * completely.
  */
 export function differenceRows(
-  { before, after }: ComparedValues,
+  { before, after }: ValuePair,
   columns: number,
   how: DifferenceOptions,
 ): readonly Row[] {
