@@ -62,10 +62,7 @@ function followArrivals(before: KeysState, state: KeysState): KeysState {
     return state;
   }
   const children = state.tree.directories.get(cursor.parent)?.children;
-  const came =
-    children === undefined
-      ? undefined
-      : orderedChildren(children, state.tree.sortedBy).at(waitedFor.children.length);
+  const came = children && orderedChildren(children, state.tree.sortedBy).at(waitedFor.children.length);
   return came === undefined
     ? state
     : { ...state, cursor: { kind: 'child', parent: cursor.parent, name: came.name } };

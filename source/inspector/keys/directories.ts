@@ -270,7 +270,6 @@ function restartListing(state: KeysState, directory: Directory): UnsettledStep {
   return { state: { ...state, tree, nextListing: state.nextListing + 1 }, effects };
 }
 
-/** Reads the directories again that failed. */
 export function retryFailedDirectories(state: KeysState): KeysStep {
   let current = state;
   const effects: KeysEffect[] = [];

@@ -392,36 +392,6 @@ function reduceSearch(state: KeysState, event: KeysEvent): KeysStep | undefined 
   }
 }
 
-type RowEvent = EventOf<
-  | 'cursor-moved'
-  | 'row-opened'
-  | 'row-closed'
-  | 'row-entered'
-  | 'watch-wanted'
-  | 'count-wanted'
-  | 'restore-wanted'
->;
-
-function reduceRow(state: KeysState, event: RowEvent): KeysStep {
-  const row = cursorRow(state);
-  switch (event.type) {
-    case 'cursor-moved':
-      return moveCursor(state, event.by);
-    case 'row-opened':
-      return openRow(state, row);
-    case 'row-closed':
-      return closeRow(state, selectedRow(state));
-    case 'row-entered':
-      return enterRow(state, row);
-    case 'watch-wanted':
-      return watchRow(state, selectedRow(state));
-    case 'count-wanted':
-      return countRow(state, row);
-    case 'restore-wanted':
-      return restoreRow(state);
-  }
-}
-
 function resumeReads(state: KeysState, { state: connection }: EventOf<'connection-changed'>): KeysStep {
   if (connection.kind !== 'ready') {
     return step(state);
@@ -627,13 +597,19 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
     case 'search-found':
       return step(state);
     case 'cursor-moved':
+      return moveCursor(state, event.by);
     case 'row-opened':
+      return openRow(state, cursorRow(state));
     case 'row-closed':
+      return closeRow(state, selectedRow(state));
     case 'row-entered':
+      return enterRow(state, cursorRow(state));
     case 'watch-wanted':
+      return watchRow(state, selectedRow(state));
     case 'count-wanted':
+      return countRow(state, cursorRow(state));
     case 'restore-wanted':
-      return reduceRow(state, event);
+      return restoreRow(state);
   }
 };
 

@@ -6,7 +6,6 @@ import type { Child } from './children.js';
 import { orderedChildren } from './sort.js';
 import { type Directory, directoryName, type KeyTree } from './tree.js';
 
-/** One row of the tree. */
 export type TreeRow =
   | {
       readonly kind: 'child';

@@ -14,7 +14,6 @@ import {
 import { isDirectoryGone } from './gone-rows.js';
 import type { KeyChange, KeyTree } from './tree.js';
 
-/** A key or a directory that matches the search. */
 export interface SearchMatch {
   readonly path: ByteString;
   readonly isDirectory: boolean;

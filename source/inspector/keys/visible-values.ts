@@ -41,18 +41,12 @@ export function followVisibleValues(before: KeysState, { type }: KeysEvent, next
   if (isSame) {
     return next;
   }
-  return step(
-    { ...state, visibleLeaves: leaves },
-    [
-      ...effects,
-      {
-        type: 'show-values',
-        leaves,
-        separator: state.tree.separator,
-        moment: state.moment,
-        isScrolling: type === 'cursor-moved',
-      },
-    ],
-    intents,
-  );
+  const show = {
+    type: 'show-values',
+    leaves,
+    separator: state.tree.separator,
+    moment: state.moment,
+    isScrolling: type === 'cursor-moved',
+  } as const;
+  return step({ ...state, visibleLeaves: leaves }, [...effects, show], intents);
 }

@@ -33,7 +33,6 @@ export interface Conflict {
   readonly unresolved: Uint8Array | undefined;
 }
 
-/** The stage of a change to the key. */
 export type EditStage =
   /** The user's editor has the terminal. */
   | { readonly kind: 'editor'; readonly start: EditorStart }
@@ -75,7 +74,6 @@ export interface EditorStart {
   readonly conflict: Conflict | undefined;
 }
 
-/** The result of the editor. */
 export type Edited =
   | { readonly kind: 'unchanged' }
   /** The editor failed or could not be started; `reason` is a sentence. */
@@ -118,7 +116,6 @@ export interface EditState {
   readonly isFile: boolean;
   /** The name that some confirmations ask the user to type. */
   readonly contextName: string;
-  /** The stage of the change in progress, if any. */
   readonly stage: EditStage | undefined;
   /** The last key that was deleted in this session; `:undelete` restores it. */
   readonly deletion: Deletion | undefined;

@@ -16,7 +16,6 @@ import { writesForbiddenText } from '../state/session.js';
 import { step } from '../state/step.js';
 import {
   type Conflict,
-  type Deletion,
   type Draft,
   type EditEvent,
   type Edited,
@@ -126,16 +125,10 @@ const setStage = (state: ValueState, stage: EditStage | undefined): ValueState =
   edit: { ...state.edit, stage },
 });
 
-const safeRefusal = ({ reason, mayBypass }: Refusal): Refusal => ({
-  reason: mapProse(reason, safeText),
-  mayBypass,
-});
-
-function refuseChange(state: ValueState, change: Change, refusal: Refusal): ValueStep {
-  return step(setStage(state, { kind: 'refused', change, refusal: safeRefusal(refusal), draft: undefined }));
+function refuseChange(state: ValueState, change: Change, { reason, mayBypass }: Refusal): ValueStep {
+  const refusal = { reason: mapProse(reason, safeText), mayBypass };
+  return step(setStage(state, { kind: 'refused', change, refusal, draft: undefined }));
 }
-
-const encoder = new TextEncoder();
 
 function openEditor(state: ValueState, start: EditorStart): ValueStep {
   // If the other writer deleted the key, the text keeps the format of the value that was edited.
@@ -387,21 +380,13 @@ function finishWrite(state: ValueState, { result }: Extract<EditEvent, { type: '
   if (outcome?.kind !== 'written') {
     return step(setStage(state, { kind: 'kept', draft: stage.draft }));
   }
-  const deletion = deletionOf(stage.draft, outcome.revision);
-  return deletion === undefined
-    ? step(setStage(state, undefined))
-    : step(
-        { ...state, edit: { ...state.edit, stage: undefined, deletion } },
-        [],
-        [{ type: 'notify', tone: 'ok', text: 'Deleted. :undelete restores it.' }],
-      );
-}
-
-function deletionOf({ request }: Draft, revision: number): Deletion | undefined {
-  if (request.value !== undefined) {
-    return undefined;
+  const { key, value, bypasses } = stage.draft.request;
+  if (value !== undefined) {
+    return step(setStage(state, undefined));
   }
-  return { key: fromBytes(request.key), revision, bypasses: request.bypasses };
+  const deletion = { key: fromBytes(key), revision: outcome.revision, bypasses };
+  const next = { ...state, edit: { ...state.edit, stage: undefined, deletion } };
+  return step(next, [], [{ type: 'notify', tone: 'ok', text: 'Deleted. :undelete restores it.' }]);
 }
 
 /** A lease that only the other writer gave the key can end during the next attempt, too. */
@@ -420,7 +405,7 @@ function editMergedText(state: ValueState, conflict: Conflict): ValueStep {
     revision: theirs?.modRevision ?? 0,
     formerLease: findFormerLease(conflict),
     bypasses,
-    text: conflict.unresolved ?? encoder.encode(merged.text),
+    text: conflict.unresolved ?? new TextEncoder().encode(merged.text),
     conflict,
   });
 }

@@ -115,9 +115,7 @@ export function shownLine(folds: Folds, line: number): number {
   return folds.heads[foldAt(folds, line)] ?? line;
 }
 
-const lastOf = (folds: Folds, line: number): number => foldEnd(folds, line) ?? line;
-
-export const lineAfter = (folds: Folds, line: number): number => lastOf(folds, line) + 1;
+export const lineAfter = (folds: Folds, line: number): number => (foldEnd(folds, line) ?? line) + 1;
 
 export const lineBefore = (folds: Folds, line: number): number => shownLine(folds, line - 1);
 

@@ -12,7 +12,6 @@ import { shownContent, storedValue, type ValueState, type ValueStep } from './st
 
 const noOwners: Owners = ownersOf(undefined);
 
-/** The owners of the shown object. */
 export function shownOwners(state: ValueState): Owners {
   const content = shownContent(state);
   return content.kind === 'present' ? content.nature.owners : noOwners;

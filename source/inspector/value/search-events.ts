@@ -1,7 +1,6 @@
 import type { ValueDocument } from '../../keyspace/values/document.js';
 import type { FoundHits } from './finder.js';
 
-/** The text search in the shown value. */
 export interface ValueSearch {
   readonly query: string;
   readonly isTyping: boolean;

@@ -89,7 +89,6 @@ export interface ValueState {
   readonly pendingAction?: 'edit' | 'save' | undefined;
   readonly view: ValueView;
   readonly search: ValueSearch | undefined;
-  /** The search for the object's owners, if any. */
   readonly owners: OwnerSearch | undefined;
   readonly edit: EditState;
   readonly large: LargeValues;

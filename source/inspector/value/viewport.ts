@@ -16,7 +16,6 @@ export interface Viewport {
   readonly columns: number;
   readonly rows: number;
   readonly wrap: boolean;
-  /** The folded blocks of the document. */
   readonly folds: Folds;
 }
 
@@ -102,7 +101,6 @@ export function lastScreen(document: ValueDocument, view: Viewport): ViewportPos
   return movePlace(document, lastRow(document, view), 1 - view.rows, view);
 }
 
-/** The last row of the document. */
 export function lastRow(document: ValueDocument, view: Viewport): ViewportPosition {
   const line = shownLine(view.folds, Math.max(0, lineCount(document, view.columns) - 1));
   const text = document.kind === 'text' && isWrapped(document, line, view) ? lineText(document, line) : '';

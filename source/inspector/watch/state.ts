@@ -16,7 +16,6 @@ import type { WatchDialog } from './dialog.js';
 import { initialTail, type TailEffect, type TailEvent, type TailState } from './tail.js';
 import type { TailChanges } from './tail-changes.js';
 
-/** The state of the stream. */
 export type WatchStream = StreamPhase & {
   /** Names the watched keys, if the user may not read all keys. */
   readonly only?: string;

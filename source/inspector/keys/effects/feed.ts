@@ -1,6 +1,5 @@
 // Passes changes from the shared watch on to the tree of the Keys pane.
 
-import type { Event } from '../../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../../base/bytes/byte-string.js';
 import type { WatchMessage } from '../../../etcd/client/api.js';
 import { type Discontinuity, describeDiscontinuity } from '../../../etcd/client/continuity/discontinuity.js';
@@ -20,15 +19,6 @@ const waitingMax = 20_000;
 
 /** This many changes do not wait for the tick, so that the work of a tick does not grow with the backlog. */
 const flushChanges = 5_000;
-
-function changeOf(event: Event, atMs: number): KeyChange | undefined {
-  const { kv } = event;
-  if (kv === undefined) {
-    return undefined;
-  }
-  const { modRevision: revision, version, lease } = kv;
-  return { key: fromBytes(kv.key), type: changeType(event), revision, version, lease, atMs };
-}
 
 /** Sends all changes that the user may read to the tree, without values, at most ten times a second. */
 export class KeysFeed {
@@ -122,16 +112,17 @@ export class KeysFeed {
     this.#revision = Math.max(this.#revision, revision);
   }
 
-  #collect({ events, revision, receivedMs }: Extract<WatchMessage, { kind: 'events' }>): void {
+  #collect({ events, revision, receivedMs: atMs }: Extract<WatchMessage, { kind: 'events' }>): void {
     if (this.#waiting.length + events.length > waitingMax) {
       this.#waiting = [];
       this.#dispatch({ type: 'changes-missed', toRevision: Math.max(this.#revision, revision) });
       return;
     }
     for (const event of events) {
-      const change = changeOf(event, receivedMs);
-      if (change !== undefined) {
-        this.#waiting.push(change);
+      if (event.kv !== undefined) {
+        const { key, modRevision, version, lease } = event.kv;
+        const type = changeType(event);
+        this.#waiting.push({ key: fromBytes(key), type, revision: modRevision, version, lease, atMs });
       }
     }
   }

@@ -33,7 +33,7 @@ const previewDelayMs = 120;
 /** Runs the effects of the Keys pane for one session. All reads of keys share one budget. */
 class KeysRuns {
   readonly #services: Services;
-  readonly #ports: ListingPorts;
+  readonly ports: ListingPorts;
   /** Like the listing ports, but responses about the past may be a preview. */
   readonly #treePorts: ListingPorts;
   readonly #roots: readonly ByteString[];
@@ -68,15 +68,10 @@ class KeysRuns {
       pause: () => new Promise((resolve) => services.after(0, resolve)),
       nowMs,
     });
-    this.#ports = createPorts(() => past.shownClient.kv);
+    this.ports = createPorts(() => past.shownClient.kv);
     this.#treePorts = createPorts(() => past.treeClient.kv);
-    this.#search = new KeysSearchRun(services, this.#ports);
-    this.#usage = new KeysUsageRun(services, { ...this.#ports, registryRoots: this.#roots });
-  }
-
-  /** Ports to read keys through, within the shared budget. */
-  get reads(): ListingPorts {
-    return this.#ports;
+    this.#search = new KeysSearchRun(services, this.ports);
+    this.#usage = new KeysUsageRun(services, { ...this.ports, registryRoots: this.#roots });
   }
 
   run(effect: KeysEffect, dispatch: Dispatch): void {
@@ -163,7 +158,7 @@ class KeysRuns {
     this.#comparison = new AbortController();
     const signal = AbortSignal.any([this.#comparison.signal, this.#services.signal]);
     const { compareMarks } = await import('./compare.js');
-    await compareMarks(effect, this.#services, { ...this.#ports, signal }, (stage) => {
+    await compareMarks(effect, this.#services, { ...this.ports, signal }, (stage) => {
       if (!signal.aborted) {
         dispatch({ type: 'comparison-advanced', stage });
       }
@@ -174,7 +169,7 @@ class KeysRuns {
     this.#sizing?.abort();
     this.#sizing = new AbortController();
     const signal = AbortSignal.any([this.#sizing.signal, this.#services.signal]);
-    void readSizes(effect, { ...this.#ports, signal }, dispatch);
+    void readSizes(effect, { ...this.ports, signal }, dispatch);
   }
 
   #list(effect: Extract<KeysEffect, { type: 'list-directory' }>, dispatch: Dispatch): void {
@@ -214,22 +209,22 @@ class KeysRuns {
     const { key, literal, revision = 0 } = effect;
     const request = { key: toBytes(key), revision, keysOnly: true, serializable: true };
     const options = { signal: this.#services.signal };
-    let [kv] = (await this.#ports.range(request, options)).kvs;
+    let [kv] = (await this.ports.range(request, options)).kvs;
     if (kv === undefined && literal !== undefined && fromBytes(literal) !== key) {
-      [kv] = (await this.#ports.range({ ...request, key: literal }, options)).kvs;
+      [kv] = (await this.ports.range({ ...request, key: literal }, options)).kvs;
     }
     return { type: 'looked-up', key, found: kv === undefined ? undefined : toFoundKey(kv) };
   }
 
   async #lookFor(effect: Extract<KeysEffect, { type: 'look-for-directory' }>): Promise<KeysEvent> {
     const { path, revision } = effect;
-    const count = await countKeys(path, revision, this.#ports, this.#services.signal);
+    const count = await countKeys(path, revision, this.ports, this.#services.signal);
     return { type: 'directory-looked-for', path, isThere: count > 0 };
   }
 
   async #count(effect: Extract<KeysEffect, { type: 'count-directory' }>): Promise<KeysEvent> {
     const { path, revision, changedAt } = effect;
-    const count = await countKeys(path, revision, this.#ports, this.#services.signal);
+    const count = await countKeys(path, revision, this.ports, this.#services.signal);
     return { type: 'directory-counted', path, count, changedAt };
   }
 
@@ -252,7 +247,7 @@ class KeysRuns {
 const keysRuns = perSession((services) => new KeysRuns(services));
 
 /** Ports to read keys through, within the budget that the session shares. */
-export const getListingPorts = (services: Services): ListingPorts => keysRuns(services).reads;
+export const getListingPorts = (services: Services): ListingPorts => keysRuns(services).ports;
 
 /** `pause-search` has no slot, because the last matches of the paused search are still shown. */
 export const keysSlots: EffectSlots<KeysEffect> = {

@@ -17,7 +17,7 @@ import { keysBindings } from './bindings.js';
 import { comparisonDialog } from './comparison-dialog.js';
 import { largestKeysDialog } from './largest-keys-dialog.js';
 import { drawWithMarks, listPlaces, type MarkableLine, marksFooter } from './marks.js';
-import { findValueColumn, goneRow, isPartlyDenied, type ReadingToEnd, treeRow } from './rows.js';
+import { findValueColumn, goneRow, isPartlyDenied, treeRow } from './rows.js';
 import { matchLines, searchDialog, searchField, searchNote, searchTitle } from './search-view.js';
 import { sizingDialog } from './sizing-dialog.js';
 import { findKeysSubject } from './subject.js';
@@ -82,14 +82,8 @@ function noteRow(state: KeysState, columns: number): Row {
   return [span(cellWidth(loaded + cost) <= columns - besideNote ? `${loaded}${cost}` : loaded, 'dim')];
 }
 
-function findReadingToEnd({ toEnd, tree }: KeysState): ReadingToEnd | undefined {
-  if (toEnd === undefined) {
-    return undefined;
-  }
-  return { path: toEnd, total: entryOf(tree, toEnd)?.count };
-}
-
 function treeLines(state: KeysState, size: PaneSize, context: ViewContext): readonly PaneLine[] {
+  const { toEnd } = state;
   const tree = shownTree(state);
   const absence = state.gone && judgeAbsence(state.tree, state.gone);
   const selected = state.cursor === undefined ? -1 : rowIndex(tree, state.cursor);
@@ -97,7 +91,7 @@ function treeLines(state: KeysState, size: PaneSize, context: ViewContext): read
   const style = {
     width: size.columns,
     clock: context,
-    toEnd: findReadingToEnd(state),
+    toEnd: toEnd === undefined ? undefined : { path: toEnd, total: entryOf(state.tree, toEnd)?.count },
     sortedBy: state.tree.sortedBy,
     values: state.values,
     valueColumn: findValueColumn(rows, size.columns),

@@ -26,11 +26,8 @@ const loudMs = 2_000;
 /** `•` after a row that changed lately. The column is always there, so that nothing moves. */
 export function changeMark({ leaf, directory }: Child, clock: Clock): Span {
   const changedMs = Math.max(leaf?.changedMs ?? 0, directory?.changedMs ?? 0);
-  if (changedMs === 0) {
-    return span('  ');
-  }
   const ageMs = clock.nowMs - changedMs;
-  if (ageMs >= markedMs) {
+  if (changedMs === 0 || ageMs >= markedMs) {
     return span('  ');
   }
   return span(' •', ageMs < loudMs ? 'changed' : 'accent');

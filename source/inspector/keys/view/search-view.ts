@@ -245,14 +245,13 @@ export function searchDialog({ search }: KeysState, { columns }: PaneSize): Keys
   if (phase.kind !== 'offered') {
     return undefined;
   }
-  const title: Row = [span('Search '), span(placeText(search), 'key', true)];
   const what = wide.findsDamage
     ? 'Reads all values to find damaged objects. If the API server cannot decode one object, kubectl fails for its whole kind.'
     : wide.value === undefined
       ? `Reads all keys to find ${safeText(wide.text)}. The member may load their values, too:`
       : `Reads all keys and values to find ${safeText(wide.value)} in the stored bytes (Kubernetes: protobuf):`;
   return {
-    title,
+    title: [span('Search '), span(placeText(search), 'key', true)],
     tone: 'plain',
     lines: [
       ...paragraph(what, columns, 'plain'),

@@ -166,9 +166,6 @@ const explainNoKeys = ({ usage }: KeysState): string | undefined =>
     ? 'The largest keys are listed only for the present, and for one directory.'
     : undefined;
 
-const explainNoFailure = ({ usage }: KeysState): string | undefined =>
-  usage?.failure === undefined ? 'Nothing failed.' : undefined;
-
 const bindings: KeysDialog['bindings'] = [
   {
     keys: ['return', 'right', 'l'],
@@ -215,7 +212,7 @@ const bindings: KeysDialog['bindings'] = [
     action: 'keys.usage-retry',
     description: 'measure again after a failure',
     hint: 'try again',
-    disabled: explainNoFailure,
+    disabled: ({ usage }) => (usage?.failure === undefined ? 'Nothing failed.' : undefined),
     run: () => [{ type: 'usage-retried' }],
   },
   ...listBindings<KeysState, KeysEvent>('keys.usage', { move: (by) => ({ type: 'usage-moved', by }) }),

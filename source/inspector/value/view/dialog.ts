@@ -170,8 +170,6 @@ function mergeText({ merged }: Conflict): string {
     : `${formatCount(merged.conflicts, 'place')} changed on both sides; each is marked in the text.`;
 }
 
-const conflictTitle = ({ request }: Draft): string => `Changed meanwhile: ${keyText(request.key)}`;
-
 function explainConflict({ draft, theirs }: Conflict): string {
   if (draft.request.expected === lostRevision) {
     return 'It is possible that etcd was restored or replaced since you began this edit.';
@@ -199,7 +197,7 @@ function conflictView(conflict: Conflict, width: number): ValueDialog {
   const { base, request } = draft;
   const now = `${explainConflict(conflict)} Nothing was written.`;
   return {
-    title: [span(conflictTitle(draft), 'plain', true)],
+    title: [span(`Changed meanwhile: ${keyText(request.key)}`, 'plain', true)],
     tone: 'warning',
     lines: [
       ...paragraph([now, mergeText(conflict)].filter((text) => text !== '').join(' '), width, 'warning'),

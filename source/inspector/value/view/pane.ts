@@ -213,32 +213,27 @@ function factRowsFor(state: ValueState, size: PaneSize, context: ViewContext): r
     : [];
 }
 
-/** The search field, drawn in place of the last line. */
-function promptOf({ search }: ValueState): Pick<PaneContent, 'prompt'> {
-  return search?.isTyping === true ? { prompt: { label: 'Search:', text: safeText(search.query) } } : {};
-}
-
 function view(state: ValueState, size: PaneSize, context: ViewContext): PaneContent {
   const facts = factRowCount(state, size.rows);
   const viewport = { ...state.view.viewport, columns: size.columns, rows: Math.max(1, size.rows - facts) };
-  const { past } = state;
+  const { past, search } = state;
   const hasRows = past !== undefined && isListing(state) && past.steps.length > 0;
   const body = hasRows ? historyLines(past, viewport, context.nowMs) : bodyLines(state, viewport);
   const factRowsShown = facts === 0 ? [] : factRowsFor(state, size, context);
+  const frame = {
+    title: titleRow(state, size.columns),
+    note: noteRow(state),
+    ...(search?.isTyping === true && { prompt: { label: 'Search:', text: safeText(search.query) } }),
+  };
   if (factRowsShown.length === 0) {
-    return { title: titleRow(state, size.columns), note: noteRow(state), lines: body, ...promptOf(state) };
+    return { ...frame, lines: body };
   }
   const blank = Array.from({ length: Math.max(0, viewport.rows - body.length) }, (_, index) => ({
     key: `blank ${index}`,
     row: [],
   }));
   const factLines = factRowsShown.map((row, index) => ({ key: `fact ${index}`, row }));
-  return {
-    title: titleRow(state, size.columns),
-    note: noteRow(state),
-    lines: [...body, ...blank, ...factLines],
-    ...promptOf(state),
-  };
+  return { ...frame, lines: [...body, ...blank, ...factLines] };
 }
 
 const typingQuery = (query: string) =>

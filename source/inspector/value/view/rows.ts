@@ -17,6 +17,7 @@ import {
   type ValueDocument,
   wrapDescription,
 } from '../../../keyspace/values/document.js';
+import { findDiffTone } from '../../components/plan-rows.js';
 import { countUpTo, type FoundHits } from '../finder.js';
 import { foldEnd } from '../folds.js';
 import { isAfter, nextRow, rowLength, type Viewport, type ViewportPosition } from '../viewport.js';
@@ -65,8 +66,6 @@ function findMarks(hits: Hits | undefined, lineStart: number, from: number, to: 
   return marks;
 }
 
-const markSpan = (part: Span, isCurrent: boolean): Span => ({ ...part, inverse: true, bold: isCurrent });
-
 /** A part of a line in one tone, split at the hits. */
 function markedSpans(text: string, start: number, tone: Tone | undefined, marks: Marks): readonly Span[] {
   const spans: Span[] = [];
@@ -80,7 +79,7 @@ function markedSpans(text: string, start: number, tone: Tone | undefined, marks:
     if (begin > done) {
       spans.push(span(safeText(text.slice(done, begin)), tone));
     }
-    spans.push(markSpan(span(safeText(text.slice(begin, end)), tone), isCurrent));
+    spans.push({ ...span(safeText(text.slice(begin, end)), tone), inverse: true, bold: isCurrent });
     done = end;
   }
   return done < text.length ? [...spans, span(safeText(text.slice(done)), tone)] : spans;
@@ -115,14 +114,6 @@ function tokensOf(text: string, format: TextDocument['format']): readonly Token[
   return isYaml(format) ? yamlTokens(text) : undefined;
 }
 
-/** Tones of a diff by the first character of a line. */
-const diffTones: Readonly<Record<string, Tone>> = {
-  '+': 'added',
-  '-': 'removed',
-  '~': 'changed',
-  '@': 'accent',
-};
-
 /**
  * The row of a folded block: `metadata: ⋯ 12 lines`, in JSON with the closing bracket. Only hits in the first
  * line are marked.
@@ -154,7 +145,7 @@ function textRow(
   if (tokens !== undefined) {
     return colouredRow(tokens, offset, offset + length, marks);
   }
-  const tone = document.format === 'diff' ? diffTones[text[0] ?? ''] : undefined;
+  const tone = document.format === 'diff' ? findDiffTone(text) : undefined;
   return markedSpans(rest.slice(0, length), offset, tone, marks);
 }
 

@@ -51,8 +51,7 @@ export async function exportLog(effect: ExportEffect, services: Services): Promi
     await writeUserText(file, 'new', formatChunks(entries));
     return { type: 'export-ended', isDone: true, message: describeExport(file, entries, hidden) };
   } catch (error) {
-    const sentence = explainError(error);
-    return { type: 'export-ended', isDone: false, message: safeText(sentence) };
+    return { type: 'export-ended', isDone: false, message: safeText(explainError(error)) };
   }
 }
 

@@ -105,9 +105,11 @@ class LoggedWatch {
       return;
     }
     const client = this.#createPastClient(effect);
+    // Lets key presses and frames be handled between two pages of the write-ahead log.
+    const pace = (): Promise<void> => new Promise((resolve) => this.#services.after(0, resolve));
     void admitWatch('requested', since.revision, { client, signal }).then((startRevision) => {
       if (!this.#isClosed) {
-        watch(client, { startRevision, prevKv: true, withTimes: true, pace: () => this.#pace() });
+        watch(client, { startRevision, prevKv: true, withTimes: true, pace });
       }
     });
   }
@@ -139,11 +141,6 @@ class LoggedWatch {
       return origin === undefined ? [] : [origin.text, ...gaps.describe(0)];
     };
     return createDecryptingClient(client, this.#services.openKeyring);
-  }
-
-  /** Lets key presses and frames be handled between two pages of the write-ahead log. */
-  #pace(): Promise<void> {
-    return new Promise((resolve) => this.#services.after(0, resolve));
   }
 
   async #markReplay(): Promise<void> {

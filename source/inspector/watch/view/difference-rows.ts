@@ -17,6 +17,7 @@ import { maskChange } from '../../../kubernetes/codec/mask-change.js';
 import { TooLargeError } from '../../../kubernetes/codec/print-lines.js';
 import { yamlText } from '../../../kubernetes/codec/print-yaml.js';
 import { isList, isMap, type KubeMap, type KubeTree } from '../../../kubernetes/codec/tree.js';
+import { findDiffTone } from '../../components/plan-rows.js';
 
 /** The most lines that are shown of one value, and of all. Nobody reads more. */
 const valueLinesMax = 80;
@@ -40,17 +41,11 @@ function signedRow(sign: Sign, text: string, indent = ''): Row {
 
 /** Returns a value as lines of YAML. */
 function valueLines(value: KubeTree): readonly string[] {
-  if (isMap(value) && value.size > 0) {
-    return treeLines(value);
-  }
-  if (isList(value) && value.length > 0) {
-    return treeLines(value);
-  }
   if (isMap(value)) {
-    return ['{}'];
+    return value.size > 0 ? treeLines(value) : ['{}'];
   }
   if (isList(value)) {
-    return ['[]'];
+    return value.length > 0 ? treeLines(value) : ['[]'];
   }
   return String(value).split('\n');
 }
@@ -165,13 +160,6 @@ function wholeRows(sign: Sign, tree: KubeMap, showsManagers: boolean): readonly 
   return treeLines(showsManagers ? tree : removeManagedFields(tree)).map((line) => signedRow(sign, line));
 }
 
-const plainSigns: Readonly<Record<string, Tone>> = {
-  '+': 'added',
-  '-': 'removed',
-  '~': 'changed',
-  '@': 'accent',
-};
-
 /**
  * True for text that is not JSON. JSON that is too deep to parse counts as text: indented, it would be
  * thousands of times as long.
@@ -196,7 +184,7 @@ function plainRows({ before, after }: ValuePair, columns: number): readonly Row[
   }
   const isHuge = [before, after].some((value) => value && estimateContentBytes(value) > unpackedMax);
   return diffLines((isHuge ? diffStoredValues : diffValues)(before, after), columns - 2).map((line) => [
-    span(safeLine(line.replace(/^-/, '−')), plainSigns[line[0] ?? '']),
+    span(safeLine(line.replace(/^-/, '−')), findDiffTone(line)),
   ]);
 }
 

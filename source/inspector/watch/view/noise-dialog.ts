@@ -11,17 +11,12 @@ const nameWidth = Math.max(...noiseRules.map(({ name }) => name.length)) + 2;
 const countWidth = 12;
 
 /** Draws a row such as `❯ [×] leases   1,204`. */
-function ruleRow(state: WatchState, { cursor }: NoiseDialog, index: number): Row {
-  const rule = noiseRules[index];
-  if (rule === undefined) {
-    return [];
-  }
-  const { id, name } = rule;
+function ruleRow(state: WatchState, { id, name }: (typeof noiseRules)[number], isSelected: boolean): Row {
   const isFolded = state.filter.folds.has(id);
   return [
-    span(index === cursor ? '❯ ' : '  ', 'accent'),
+    span(isSelected ? '❯ ' : '  ', 'accent'),
     span(isFolded ? '[×] ' : '[ ] ', isFolded ? 'ok' : 'dim'),
-    span(fit(name, nameWidth), undefined, index === cursor),
+    span(fit(name, nameWidth), undefined, isSelected),
     span(fitRight(formatNumber(state.log?.noise.get(id) ?? 0), countWidth)),
   ];
 }
@@ -42,7 +37,7 @@ export function noiseTitle(state: WatchState): Row {
  */
 export function noiseLines(state: WatchState, dialog: NoiseDialog, { columns }: PaneSize): readonly Row[] {
   const head: Row = [span(`      ${fit('FOLD', nameWidth)}${fitRight('CHANGES', countWidth)}`, 'dim')];
-  const rows = noiseRules.map((_, index) => ruleRow(state, dialog, index));
+  const rows = noiseRules.map((rule, index) => ruleRow(state, rule, index === dialog.cursor));
   const why = wrap(noiseRules[dialog.cursor]?.why ?? '', columns - 6);
   const reason = why.map((line): Row => [span(`      ${line}`, 'dim')]);
   return [head, ...rows, [], ...reason].map((row) => cutRow(row, columns));
