@@ -5,7 +5,7 @@ import { step } from '../state/step.js';
 import { type KeysStep, moveCursor, selectedRow } from './cursor.js';
 import { narrowToChoice } from './rows.js';
 import { moveMatchSelection } from './search.js';
-import type { KeysState, MarksEvent } from './state.js';
+import type { ComparisonEvent, KeysState, MarksEvent } from './state.js';
 
 /** Each mark costs requests in a plan, and is an operand of the undo command. */
 export const marksMax = 200;
@@ -63,4 +63,27 @@ export function reduceMarks(state: KeysState, event: MarksEvent): KeysStep {
     }),
   );
   return step(state, [], intents);
+}
+
+export function reduceComparison(state: KeysState, event: ComparisonEvent): KeysStep {
+  const { comparison, marks, moment } = state;
+  const [first, second] = marks;
+  if (event.type === 'comparison-wanted' && first !== undefined && second !== undefined) {
+    const sides = [first, second] as const;
+    const stage = { kind: 'reading', progress: 'Counting the keys' } as const;
+    return step({ ...state, comparison: { sides, stage, showsSecrets: false } }, [
+      { type: 'compare-marks', sides, revision: moment, isAgreed: comparison?.stage.kind === 'offered' },
+    ]);
+  }
+  if (comparison === undefined) {
+    return step(state);
+  }
+  switch (event.type) {
+    case 'comparison-advanced':
+      return step({ ...state, comparison: { ...comparison, stage: event.stage } });
+    case 'comparison-unmasked':
+      return step({ ...state, comparison: { ...comparison, showsSecrets: !comparison.showsSecrets } });
+    default:
+      return step({ ...state, comparison: undefined }, [{ type: 'stop-comparison' }]);
+  }
 }

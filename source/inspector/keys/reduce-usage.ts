@@ -5,20 +5,23 @@ import type { UsageQuery } from '../../keyspace/search/usage-survey.js';
 import { directoriesAbove } from '../../keyspace/tree/child.js';
 import { step } from '../state/step.js';
 import type { KeysStep } from './cursor.js';
-import { findSelectedKey, type LargestKeys, moveKeySelection, withStage } from './largest-keys.js';
 import type { KeysState, SoughtRow, UsageEvent } from './state.js';
 import {
   findInnerQuestion,
   findKeysPrefix,
+  findSelectedKey,
   findSelectedRow,
   findTablePrefix,
   type KeysUsage,
   keepSelectedRow,
+  type LargestKeys,
+  moveKeySelection,
   moveUsageSelection,
   newUsage,
   parseUsageQuery,
   withMeasuredRows,
   withRows,
+  withStage,
 } from './usage.js';
 
 /** Handles all events of the table but `usage-entered`, which moves the tree's cursor. */

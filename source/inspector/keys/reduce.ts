@@ -6,7 +6,6 @@ import type { Intent } from '../state/intent.js';
 import type { ShownFile } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
 import { applyChanges } from './apply-changes.js';
-import { reduceComparison } from './comparison.js';
 import {
   cursorDirectory,
   cursorRow,
@@ -36,7 +35,7 @@ import {
 } from './directories.js';
 import { keepVisitedChildren, withEarlyChildren } from './early-children.js';
 import { updateFoundKey } from './late-look-up.js';
-import { reduceMarks } from './marks.js';
+import { reduceComparison, reduceMarks } from './marks.js';
 import { followSelectedDirectory, readPreviewedDirectory } from './preview.js';
 import { readAgain } from './read-again.js';
 import { findUsagePlace, reduceUsage } from './reduce-usage.js';

@@ -3,10 +3,17 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { byteSize, formatKnown, formatNumber } from '../../base/text/quantities.js';
 import type { Tone } from '../../base/text/row.js';
-import { type Candidate, describeCandidate } from '../../keyspace/leases/locks.js';
+import {
+  buildLockQueue,
+  type Candidate,
+  candidatesMax,
+  describeCandidate,
+  type LockQueue,
+} from '../../keyspace/leases/locks.js';
 import type { FoundKey } from '../../keyspace/tree/discovery.js';
-import type { Child } from './children.js';
+import type { Child, Children } from './children.js';
 import { isBySize, type KeySizes, type TreeOrder } from './sort.js';
+import type { Directory } from './tree.js';
 
 export const describeChild = (child: Child, candidate: Candidate | undefined, sortedBy: TreeOrder) =>
   candidate === undefined ? rightText(child, sortedBy) : lockText(candidate);
@@ -49,4 +56,21 @@ export function leafText({ key, modRevision, version, lease }: FoundKey, sortedB
     case 'lease':
       return lease === 0n ? 'no lease' : `lease ${BigInt.asUintN(64, lease).toString(16)}`;
   }
+}
+
+const queues = new WeakMap<Children, LockQueue | undefined>();
+
+/** The place of a key in a lock or election. Undefined unless the whole directory is known, and is a lock. */
+export function findCandidate(
+  { children, reading, isOutdated }: Directory,
+  key: ByteString,
+): Candidate | undefined {
+  if (reading.kind !== 'done' || isOutdated || children.length > candidatesMax) {
+    return undefined;
+  }
+  if (!queues.has(children)) {
+    const keys = [...children].flatMap(({ leaf, directory }) => (directory === undefined && leaf) || []);
+    queues.set(children, keys.length === children.length ? buildLockQueue(keys) : undefined);
+  }
+  return queues.get(children)?.get(key);
 }

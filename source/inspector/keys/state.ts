@@ -10,12 +10,11 @@ import type { Intent, Mark } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import type { Leaf } from './children.js';
 import type { GoneRows } from './gone-rows.js';
-import type { LargestKeys, LargestKeysStage } from './largest-keys.js';
 import type { RowName } from './rows.js';
 import type { KeysSearch, SearchMatch, SearchProgress, WideSearch } from './search.js';
 import type { KeySizes, SortOrder } from './sort.js';
 import type { DirectoryRead, KeyChange, KeyTree } from './tree.js';
-import type { KeysUsage } from './usage.js';
+import type { KeysUsage, LargestKeys, LargestKeysStage } from './usage.js';
 import type { ValueLines } from './value-line.js';
 
 /** The live feed of all changes of the cluster, as far as the tree has them. */

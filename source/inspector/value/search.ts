@@ -4,10 +4,9 @@ import type { ShortcutRefusal } from '../keymap/binding.js';
 import { advise } from '../keymap/refusal.js';
 import { step } from '../state/step.js';
 import { clampView } from './cursor.js';
-import { countUpTo, type FoundHits } from './finder.js';
+import { countUpTo, type FoundHits, type SearchEvent, type ValueSearch } from './finder.js';
 import { shownLine } from './folds.js';
 import { openLine } from './reduce-folds.js';
-import type { SearchEvent, ValueSearch } from './search-events.js';
 import { isMasked, shownDocument, type ValueState, type ValueStep, type ValueView } from './state.js';
 import { isAfter, lastScreen, movePlace, type Viewport, type ViewportPosition } from './viewport.js';
 

@@ -17,10 +17,10 @@ import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import type { Step } from '../state/step.js';
 import type { EditEffect, EditEvent, EditState } from './edit-state.js';
+import type { SearchEffect, SearchEvent, ValueSearch } from './finder.js';
 import { noFolds } from './folds.js';
 import type { HistoryEvent, PastState } from './history.js';
 import type { OwnerEffect, OwnerEvent, OwnerSearch } from './owner-search.js';
-import type { SearchEffect, SearchEvent, ValueSearch } from './search-events.js';
 import { documentStart, type Viewport, type ViewportPosition } from './viewport.js';
 
 /** The time that a lease had left at `atMs`, in wall milliseconds. */

@@ -8,7 +8,6 @@ import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
 import { isLoadDimension, type LoadDimension } from '../../triage/report/load-table.js';
 import type { Intent } from '../state/intent.js';
 import { type Reduce, type Step, step } from '../state/step.js';
-import { moveNoiseCursor, toggleRule } from './dialog.js';
 import { allowPast, takeKubernetes, takeVerdict } from './past.js';
 import {
   currentChange,
@@ -23,7 +22,16 @@ import {
   selectEntry,
   settleSelection,
 } from './selection.js';
-import type { DialogEvent, LogBeginning, WatchEffect, WatchEvent, WatchState, WatchStream } from './state.js';
+import {
+  type DialogEvent,
+  type LogBeginning,
+  moveNoiseCursor,
+  toggleRule,
+  type WatchEffect,
+  type WatchEvent,
+  type WatchState,
+  type WatchStream,
+} from './state.js';
 import {
   hideTail,
   reduceTail,

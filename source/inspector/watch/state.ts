@@ -1,20 +1,23 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import { clampIndex } from '../../base/text/list-window.js';
 import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import type { Timeline } from '../../keyspace/history/timeline/timeline.js';
 import { chooseFolds, isFolding, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
 import type { parseTerms } from '../../keyspace/watch/filter-terms.js';
 import type { IncrementalFilter } from '../../keyspace/watch/incremental-filter.js';
+import type { LoggedChange } from '../../keyspace/watch/log-entry.js';
 import type { LogPosition } from '../../keyspace/watch/log-position.js';
 import type { PodScope } from '../../keyspace/watch/pod-scope.js';
 import type { ChangeRates } from '../../keyspace/watch/rates.js';
 import type { FrozenLog, LogEntries, WatchLogView } from '../../keyspace/watch/watch-log.js';
+import { noiseRules } from '../../kubernetes/codec/noise-rules.js';
 import type { LoadStep } from '../../triage/evidence/load/cluster-load.js';
 import type { LoadDimension } from '../../triage/report/load-table.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, ShownFile } from '../state/session.js';
-import type { WatchDialog } from './dialog.js';
 import { initialTail, type TailEffect, type TailEvent, type TailState } from './tail.js';
 import type { TailChanges } from './tail-changes.js';
+import type { TopDialog } from './top.js';
 
 export type WatchStream = StreamPhase & {
   /** Names the watched keys, if the user may not read all keys. */
@@ -232,4 +235,36 @@ export function countFolded({ log, filter }: WatchState): {
   }
   const counts = [...(log?.noise ?? [])].filter(([id]) => filter.folds.has(id)).map(([, count]) => count);
   return { rules: counts.length, changes: counts.reduce((sum, count) => sum + count, 0) };
+}
+
+/** One change in full. It stays open even if the log drops the change. */
+export interface ChangeDialog {
+  readonly kind: 'change';
+  readonly number: number;
+  readonly change: LoggedChange;
+  /** True if the values of a Secret are shown. */
+  readonly isRevealed: boolean;
+  /** True if managedFields are shown in full. */
+  readonly showsManagers: boolean;
+}
+
+/** The choice of rules that fold noise. */
+export interface NoiseDialog {
+  readonly kind: 'noise';
+  readonly cursor: number;
+}
+
+export type WatchDialog = ChangeDialog | NoiseDialog | TopDialog;
+
+export function moveNoiseCursor(dialog: NoiseDialog, by: number): NoiseDialog {
+  return { ...dialog, cursor: clampIndex(dialog.cursor + by, noiseRules.length) };
+}
+
+/** Switches the rule under the cursor on or off. */
+export function toggleRule(folds: ReadonlySet<string>, { cursor }: NoiseDialog): ReadonlySet<string> {
+  const id = noiseRules[cursor]?.id;
+  if (id === undefined) {
+    return folds;
+  }
+  return folds.has(id) ? new Set([...folds].filter((each) => each !== id)) : new Set([...folds, id]);
 }

@@ -1,15 +1,22 @@
 // Reads the children of one directory in portions, and sends them to the tree.
 
 import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
-import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
+import {
+  type ByteString,
+  fromBytes,
+  prefixEnd,
+  rangeEnd,
+  rangeStart,
+} from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
 import { addLockLeases, candidatesMax } from '../../../keyspace/leases/locks.js';
-import { directoriesAbove } from '../../../keyspace/tree/child.js';
+import { childOf, directoriesAbove } from '../../../keyspace/tree/child.js';
 import type { Discovery } from '../../../keyspace/tree/discovery.js';
 import { DirectoryListing, type ListingPorts } from '../../../keyspace/tree/listing.js';
-import { layoutAt } from '../../../kubernetes/codec/registry-children.js';
+import { defaultSeparator } from '../../../keyspace/tree/separator.js';
+import { layoutAt, registrySign } from '../../../kubernetes/codec/registry-children.js';
 import { usualRoots } from '../../../kubernetes/codec/resources.js';
 import { startLeanHeap } from '../../effects/lean-heap.js';
 import type { KeysEffect, KeysEvent } from '../reduce.js';
@@ -167,4 +174,29 @@ export class ListingRun {
       cost,
     });
   }
+}
+
+/**
+ * Finds top-level directories in which a Kubernetes API server keeps its objects. Every such registry has the
+ * key range that this asks for, and it is small, so that they appear before the root is counted. The root's
+ * listing later confirms or removes them.
+ */
+export async function findRegistries(
+  roots: readonly ByteString[],
+  revision: number | undefined,
+  { range, budget }: ListingPorts,
+  signal: AbortSignal,
+): Promise<readonly ByteString[]> {
+  const seen = new Set<ByteString>();
+  for (const root of roots) {
+    const sign = registrySign(root);
+    await budget.waitForRequest(signal);
+    const asked = { key: rangeStart(sign), rangeEnd: rangeEnd(prefixEnd(sign)), limit: 1, keysOnly: true };
+    const { count } = await range({ ...asked, serializable: true, revision: revision ?? 0 }, { signal });
+    budget.countKeysVisited(count);
+    if (count > 0) {
+      seen.add(childOf('', root, defaultSeparator).path);
+    }
+  }
+  return [...seen];
 }

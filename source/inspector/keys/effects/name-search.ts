@@ -9,8 +9,7 @@ import { limitPorts, measureReadableExtent } from '../../../keyspace/search/read
 import { cheapKeysMax, isCheapSearch } from '../../../keyspace/search/search-cost.js';
 import type { FoundKey } from '../../../keyspace/tree/discovery.js';
 import type { ListingPorts } from '../../../keyspace/tree/listing.js';
-import { findCandidate } from '../locks.js';
-import { describeChild, leafText } from '../row-detail.js';
+import { describeChild, findCandidate, leafText } from '../row-detail.js';
 import { type Coverage, matchesMax, type SearchMatch, type SearchProgress } from '../search.js';
 import type { KeysEffect } from '../state.js';
 import { type KeyTree, loadedKeys, totalKeys } from '../tree.js';

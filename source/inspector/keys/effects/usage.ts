@@ -3,8 +3,8 @@ import { measureKeyUsage } from '../../../keyspace/history/key-usage.js';
 import { planKeyUsage } from '../../../keyspace/history/key-usage-plan.js';
 import { listRows, sampleUsage, surveyUsage, type UsagePorts } from '../../../keyspace/search/usage.js';
 import type { Services } from '../../effects/services.js';
-import type { LargestKeysStage } from '../largest-keys.js';
 import type { KeysEffect, KeysEvent } from '../reduce.js';
+import type { LargestKeysStage } from '../usage.js';
 
 /** Measures usage: counts keys, then samples values. One measurement runs at a time. */
 export class KeysUsageRun {

@@ -11,8 +11,8 @@ import { goneNameRow, withGoneRow } from '../../components/list-cursor.js';
 import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
 import { listBindings } from '../../keymap/list-bindings.js';
-import { findSelectedKey, type LargestKeys } from '../largest-keys.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
+import { findSelectedKey, type LargestKeys } from '../usage.js';
 import { bytesText } from './rows.js';
 
 type KeysDialog = DialogModel<KeysState, KeysEvent>;

@@ -7,14 +7,12 @@ import { messageLines } from '../../components/message-lines.js';
 import type { PaneContent, PaneLine, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { titleRoom } from '../../components/title-room.js';
 import type { Child } from '../children.js';
-import { findCandidate } from '../locks.js';
 import { findPreviewedDirectory, listPreviewedChildren } from '../preview.js';
-import { describeChild } from '../row-detail.js';
+import { describeChild, findCandidate } from '../row-detail.js';
 import { hasTail } from '../rows.js';
 import type { KeysState } from '../state.js';
 import { type Directory, entryOf } from '../tree.js';
-import { bytesText, changeMark, nameText, type TreeStyle, tailRow } from './rows.js';
-import { fitValue } from './value-text.js';
+import { bytesText, changeMark, fitValue, nameText, type TreeStyle, tailRow } from './rows.js';
 
 export const previewName = 'Directory';
 

@@ -1,20 +1,19 @@
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
-import { cellWidth, cutMiddle } from '../../../base/text/cells.js';
-import { formatNumber } from '../../../base/text/quantities.js';
+import { cellWidth, cutEnd, cutMiddle } from '../../../base/text/cells.js';
+import { byteSize, formatAge, formatNumber } from '../../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../../base/text/row.js';
 import { cutRow, rowWidth, span, spreadRow } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
+import { markValue } from '../../../base/text/value-spans.js';
 import { type Absence, markGone } from '../../components/list-cursor.js';
 import type { ViewContext } from '../../components/pane-model.js';
-import type { Child } from '../children.js';
-import { findCandidate } from '../locks.js';
-import { describeChild } from '../row-detail.js';
+import type { Child, Leaf } from '../children.js';
+import { describeChild, findCandidate } from '../row-detail.js';
 import type { TreeRow } from '../rows.js';
 import type { SearchMatch } from '../search.js';
 import type { TreeOrder } from '../sort.js';
 import type { Directory } from '../tree.js';
-import { markedMs, type ValueLines } from '../value-line.js';
-import { fitValue } from './value-text.js';
+import { markedMs, type ValueLine, type ValueLines } from '../value-line.js';
 
 export const bytesText = (key: ByteString): string => keyText(toBytes(key));
 
@@ -218,4 +217,63 @@ export function matchRow(
   }
   const name = cutMiddle(bytesText(path), Math.max(4, width - cellWidth(detail) - 1));
   return spreadRow([span(name)], [span(detail, 'accent')], width);
+}
+
+type ReadLine = Extract<ValueLine, { kind: 'read' }>;
+
+/** A text of this many bytes or more has its size next to it. */
+const sizedMin = 1_000;
+const wasCellsMax = 20;
+/** A note may cut a value down to this width. A status says more than its note. */
+const keptCells = { content: 12, status: 28, label: 20 } as const;
+
+/** A key that outlives the time left that was last read has a lease that was renewed, or is about to end. */
+function describeLease({ lease }: ReadLine, nowMs: number): string {
+  if (lease === undefined) {
+    return 'leased';
+  }
+  const leftMs = Math.min(lease.atMs - nowMs, lease.ttlMs);
+  return leftMs >= 1_000 ? `expires in ${formatAge(leftMs)}` : `lease of ${formatAge(lease.ttlMs)}`;
+}
+
+/** The notes that a key can have, the most useful first. */
+function listNotes(leaf: Leaf, line: ReadLine, nowMs: number): readonly Span[] {
+  const { summary, was } = line;
+  const ago = `${formatAge(nowMs - leaf.changedMs)} ago`;
+  const isRecent = leaf.changedMs > 0 && nowMs - leaf.changedMs < markedMs;
+  const hasSize = summary.bytes >= { content: sizedMin, status: Infinity, label: 1 }[summary.kind];
+  const facts = [hasSize && byteSize(summary.bytes), leaf.lease !== 0n && describeLease(line, nowMs)]
+    .filter(Boolean)
+    .join(', ');
+  const change =
+    was === undefined
+      ? `${leaf.version === 1 ? 'created' : 'written'} ${ago}`
+      : `was ${cutEnd(was, wasCellsMax)}, ${ago}`;
+  const changes = isRecent ? [facts && `${change}, ${facts}`, (was !== undefined || !facts) && change] : [];
+  const rotations =
+    isRecent && line.isRotated
+      ? [
+          was !== undefined && `credential changed, ${change}`,
+          `credential changed ${ago}`,
+          'credential changed',
+        ]
+      : [];
+  return [
+    ...[...rotations, ...changes].flatMap((text) => (text ? markValue(span(text, 'changed')) : [])),
+    ...(facts === '' ? [] : [span(facts, 'dim')]),
+  ];
+}
+
+/** The value, and the first note that fits into `width` cells with it. They are two blanks apart. */
+export function fitValue(
+  leaf: Leaf,
+  line: ReadLine,
+  width: number,
+  nowMs: number,
+): { readonly value: Span; readonly note: Row } {
+  const { text, tone, kind } = line.summary;
+  const needed = Math.min(cellWidth(text), keptCells[kind]) + 2;
+  const note = listNotes(leaf, line, nowMs).find((each) => cellWidth(each.text) + needed <= width);
+  const room = note === undefined ? width : width - cellWidth(note.text) - 2;
+  return { value: markValue(span(cutEnd(text, room), tone)), note: note === undefined ? [] : [note] };
 }

@@ -1,7 +1,9 @@
-// Dialogs for changing a value: planning, refusals, and conflicts with other writers.
+// Dialogs of the Value pane: planning a change, refusals, conflicts with other writers, and the list of owners.
 
 import { previewLines } from '../../../actions/edit/preview.js';
 import { type Change, isSecretSubject, type Refusal } from '../../../actions/edit/refusal.js';
+import { cutEnd, wrap } from '../../../base/text/cells.js';
+import { listWindow } from '../../../base/text/list-window.js';
 import { byteSize, formatCount, formatNumber, hexLease } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
@@ -11,10 +13,11 @@ import { readCallerFlags } from '../../../messages/caller.js';
 import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { diffRows, messageRows, paragraph } from '../../components/plan-rows.js';
 import type { Binding } from '../../keymap/binding.js';
+import { listBindings } from '../../keymap/list-bindings.js';
 import { type Conflict, type Draft, lostRevision } from '../edit-state.js';
-import { shownOwners } from '../owners.js';
+import type { OwnerSearch } from '../owner-search.js';
+import { fateText, ownerName, shownOwners } from '../owners.js';
 import type { ValueEvent, ValueState } from '../state.js';
-import { ownersView } from './owners-dialog.js';
 
 type ValueDialog = DialogModel<ValueState, ValueEvent>;
 type DialogBinding = Binding<ValueState, ValueEvent>;
@@ -238,4 +241,67 @@ function conflictBindings({ merged }: Conflict, { isSecret }: ConflictFacts): re
     ...(isSecret ? [reveal] : []),
     createLeaveBinding('drop mine', 'drop your text and keep their value'),
   ];
+}
+
+const ownersBindings: readonly DialogBinding[] = [
+  {
+    keys: ['return'],
+    action: 'value.go-to-owner',
+    description: 'go to the selected owner',
+    hint: 'go there',
+    run: () => [{ type: 'owner-chosen' }],
+  },
+  ...listBindings<ValueState, ValueEvent>('value.owners', { move: (by) => ({ type: 'owner-moved', by }) }),
+  {
+    keys: ['escape'],
+    action: 'value.leave-owners',
+    description: 'stay at this object',
+    hint: 'stay here',
+    run: () => [{ type: 'owners-left' }],
+  },
+];
+
+/** Rows reserved below the list for the selected owner. */
+const saidRows = 4;
+
+/** The list of an object's owners, with the controlling one first. It says whether each is still stored. */
+function ownersView(
+  { references, fates, selected }: OwnerSearch,
+  total: number,
+  { columns, rows }: PaneSize,
+): ValueDialog {
+  const { top, end } = listWindow(0, selected, references.length, Math.max(1, rows - saidRows));
+  const fateOf = (index: number): string => {
+    const [reference, fate] = [references[index], fates?.[index]];
+    return reference === undefined || fate === undefined ? '' : fateText(reference, fate);
+  };
+  const said = references.map((reference, index) =>
+    wrap(`${ownerName(reference)} ${fateOf(index) === '' ? 'is stored' : fateOf(index)}.`, columns),
+  );
+  const listed = references.slice(top, end).map((reference, index): Row => {
+    const isThere = fateOf(top + index) === '';
+    return [
+      span(top + index === selected ? '❯ ' : '  ', 'accent'),
+      span(isThere ? '● ' : '▲ ', isThere ? 'ok' : 'warning'),
+      span(cutEnd(ownerName(reference), columns - 4)),
+    ];
+  });
+  // All owners get the same number of lines, so that the dialog keeps its size.
+  const saidHeight = Math.max(...said.map((lines) => lines.length));
+  const selectedSaid = Array.from({ length: saidHeight }, (_, line) => said[selected]?.[line] ?? '');
+  const cut =
+    references.length < total
+      ? [[span(`The first ${references.length} of ${formatNumber(total)}.`, 'dim')]]
+      : [];
+  return {
+    title: [span('Owners')],
+    tone: 'plain',
+    lines: [
+      ...listed,
+      ...cut,
+      [],
+      ...selectedSaid.map((line): Row => [span(line, fateOf(selected) === '' ? 'dim' : 'warning')]),
+    ],
+    bindings: ownersBindings,
+  };
 }

@@ -154,7 +154,7 @@ const hexByte = (byte: number): string => byte.toString(16).padStart(2, '0');
 const shownByte = (byte: number): string => (byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '·');
 
 /** `00000010  6b 38 73 00 0a 09 0a 02  76 31 12 03 50 6f 64 12  k8s·····v1··Pod·` */
-export function hexRow(bytes: Uint8Array, line: number, columns: number): Row {
+function hexRow(bytes: Uint8Array, line: number, columns: number): Row {
   const perLine = hexBytesPerLine(columns);
   const start = line * perLine;
   const shown = [...bytes.subarray(start, start + perLine)];

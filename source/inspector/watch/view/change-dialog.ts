@@ -24,7 +24,7 @@ import { describeStorage, explainFailedDecryption } from '../../../kubernetes/co
 import { noiseRules } from '../../../kubernetes/codec/noise-rules.js';
 import { bindingWriter } from '../../../kubernetes/codec/writer.js';
 import type { PaneSize } from '../../components/pane-model.js';
-import type { ChangeDialog, WatchDialog } from '../dialog.js';
+import type { ChangeDialog, WatchDialog } from '../state.js';
 import { differenceRows } from './difference-rows.js';
 
 const labelWidth = 10;

@@ -4,8 +4,7 @@ import type { Row } from '../../../base/text/row.js';
 import { cutRow, span } from '../../../base/text/rows.js';
 import { noiseRules } from '../../../kubernetes/codec/noise-rules.js';
 import type { PaneSize } from '../../components/pane-model.js';
-import type { NoiseDialog } from '../dialog.js';
-import { countFolded, type WatchState } from '../state.js';
+import { countFolded, type NoiseDialog, type WatchState } from '../state.js';
 
 const nameWidth = Math.max(...noiseRules.map(({ name }) => name.length)) + 2;
 const countWidth = 12;

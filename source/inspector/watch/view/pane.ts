@@ -19,12 +19,11 @@ import { createFilterHandler, createTypingHandler, filterField } from '../../com
 import { titleRoom } from '../../components/title-room.js';
 import { listedLog, shownEntries } from '../selection.js';
 import { changeRate, countFolded, type WatchEvent, type WatchState } from '../state.js';
-import { watchBindings } from './bindings.js';
+import { findWatchSubject, watchBindings } from './bindings.js';
 import { changeLines, changeTitle } from './change-dialog.js';
 import { changeBindings, noiseBindings, topBindings } from './dialog-bindings.js';
 import { clearedSpans, insertMarkers, placeMarkers } from './markers.js';
 import { noiseLines, noiseTitle } from './noise-dialog.js';
-import { findWatchSubject } from './subject.js';
 import { tailContent } from './tail-content.js';
 import { topLines, topTitle } from './top-dialog.js';
 

@@ -6,7 +6,7 @@ import { paneRoom } from '../../components/screen-room.js';
 import { useAppState } from '../../components/use-app-state.js';
 import { changeRate, type WatchState } from '../state.js';
 import { watchContent, watchPane } from './pane.js';
-import { explainNoChanges } from './tail-change-lines.js';
+import { explainNoChanges } from './tail-content.js';
 
 /** There is a new sample every second, but only a change of the rate is visible. */
 function pickVisible(state: WatchState): object {

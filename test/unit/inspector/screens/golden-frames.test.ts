@@ -6,10 +6,9 @@ import type { ActionsDialog } from '../../../../source/inspector/actions/dialog.
 import { panes } from '../../../../source/inspector/app/layout/panes.js';
 import type { ContextsDialog } from '../../../../source/inspector/contexts/state.js';
 import type { WidePhase } from '../../../../source/inspector/keys/search.js';
-import type { ReaderPageId } from '../../../../source/inspector/state/intent.js';
-import { paneIds } from '../../../../source/inspector/state/intent.js';
+import { paneIds, type ReaderPageId } from '../../../../source/inspector/state/intent.js';
 import type { EditStage } from '../../../../source/inspector/value/edit-state.js';
-import type { WatchDialog } from '../../../../source/inspector/watch/dialog.js';
+import type { WatchDialog } from '../../../../source/inspector/watch/state.js';
 import type { UsageBy } from '../../../../source/keyspace/search/usage-groups.js';
 
 const sizes = ['80x24', '120x40'];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
-import { findRegistries } from '../../../../source/inspector/keys/effects/registries.js';
+import { findRegistries } from '../../../../source/inspector/keys/effects/listing.js';
 import { findMoment } from '../../../../source/keyspace/history/find-moment.js';
 import { listRows, readUsage, surveyUsage, type UsageRow } from '../../../../source/keyspace/search/usage.js';
 import { Budget, defaultRates } from '../../../../source/keyspace/tree/budget.js';
