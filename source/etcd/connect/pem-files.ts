@@ -85,18 +85,13 @@ export async function readAuthorities(
   return bytes;
 }
 
-export interface ClientCertificate {
-  readonly certificate: Buffer;
-  readonly key: Buffer;
-}
-
 /** Reads a certificate and its key, and checks that they match and are valid now. @throws ConnectionError */
 export async function readClientCertificate(
   certificateSetting: NamedFile,
   keySetting: NamedFile,
   readFile: ReadFile,
   nowMs: number,
-): Promise<ClientCertificate> {
+): Promise<{ readonly certificate: Buffer; readonly key: Buffer }> {
   const certificate = await readNamedPem(certificateSetting, 'client certificate', readFile);
   const key = await readNamedPem(keySetting, 'private key', readFile);
   const [leaf] = parseCertificates(certificate, certificateSetting, 'client certificate');

@@ -5,7 +5,8 @@ import type { MetricsReading } from './reading.js';
  * The figures of a member's own metrics (`/metrics`). A field is undefined when this server does not have that
  * metric.
  */
-export interface MemberMetrics {
+export interface MemberMetrics
+  extends Pick<MetricsReading, 'residentBytes' | 'openFiles' | 'openFilesMax' | 'dbSize' | 'dbSizeInUse'> {
   /** The URL at which they were read. */
   readonly url: string;
   /** Wall time of the response, in milliseconds. Metrics are read less often than the status. */
@@ -35,13 +36,8 @@ export interface MemberMetrics {
   readonly pendingProposals: number | undefined;
   /** Watchers that have not yet received all changes. */
   readonly slowWatchers: number | undefined;
-  readonly residentBytes: number | undefined;
-  readonly openFiles: number | undefined;
-  readonly openFilesMax: number | undefined;
   /** In bytes. `none` when the member runs without a quota. */
   readonly quota: number | 'none' | undefined;
-  readonly dbSize: number | undefined;
-  readonly dbSizeInUse: number | undefined;
   /** This reading and the readings of the previous fifteen minutes, oldest first. */
   readonly readings: readonly MetricsReading[];
 }

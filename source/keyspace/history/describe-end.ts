@@ -20,10 +20,9 @@ export function endTexts(end: HistoryEnd): readonly [string, ...string[]] {
   }
 }
 
-function unknownTexts({
-  revision,
-  isPresent,
-}: Extract<HistoryEnd, { kind: 'unknown' }>): readonly [string, string] {
+type EndOf<Kind> = Extract<HistoryEnd, { kind: Kind }>;
+
+function unknownTexts({ revision, isPresent }: EndOf<'unknown'>): readonly [string, string] {
   const at = `at rev ${formatNumber(revision)}`;
   return isPresent
     ? [`the key existed ${at}, with a value from before the WAL begins`, 'older value not in the WAL']
@@ -35,11 +34,7 @@ const compactedTexts = (oldest: number): readonly [string, string] => [
   `compacted before ${formatNumber(oldest)}`,
 ];
 
-function createdTexts({
-  oldest,
-  unseen,
-  isLogged,
-}: Extract<HistoryEnd, { kind: 'created' }>): readonly [string, ...string[]] {
+function createdTexts({ oldest, unseen, isLogged }: EndOf<'created'>): readonly [string, ...string[]] {
   const isWhole = oldest <= 1;
   const [since, short] = isWhole
     ? (['history is complete', 'history is complete'] as const)

@@ -4,11 +4,8 @@ import { KeyScan, type ScannedKey, type ScanStart } from '../search/key-scan.js'
 import type { ListingPorts } from '../tree/listing.js';
 
 /** A key with the revisions that etcd keeps for it. */
-export interface KeyVersion {
-  readonly key: ByteString;
+export interface KeyVersion extends Pick<ScannedKey, 'key' | 'modRevision' | 'version'> {
   readonly createRevision: number;
-  readonly modRevision: number;
-  readonly version: number;
   /** Only if values are read. */
   readonly value?: Uint8Array;
   /** 0 for no lease. Reliable only if values are read from a cluster. */

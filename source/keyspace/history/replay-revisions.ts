@@ -113,11 +113,9 @@ async function replayFrom<Collector extends ReplayCollector>(
 
 const toRange = (prefix: ByteString) => ({ key: rangeStart(prefix), rangeEnd: rangeEnd(prefixEnd(prefix)) });
 
-export const listWatchRanges = ({
-  prefixes,
-  keys,
-  spans = [],
-}: KeyRanges): readonly Pick<WatchOptions, 'key' | 'rangeEnd'>[] => [
+type WatchRange = Pick<WatchOptions, 'key' | 'rangeEnd'>;
+
+export const listWatchRanges = ({ prefixes, keys, spans = [] }: KeyRanges): readonly WatchRange[] => [
   ...prefixes.map(toRange),
   ...keys.map((key) => ({ key: toBytes(key) })),
   ...spans.map(({ from, to }) => ({ key: rangeStart(from), rangeEnd: rangeEnd(to) })),

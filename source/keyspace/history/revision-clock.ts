@@ -39,13 +39,8 @@ function thinSamples(clock: RevisionClock): RevisionClock {
   return clock.filter((_, index) => index >= half || index % 2 === 0);
 }
 
-/** The last sample at or before a time and the first after it. */
-export interface Bracket {
-  readonly before: RevisionSample | undefined;
-  readonly after: RevisionSample | undefined;
-}
-
-export function findBracket(clock: RevisionClock, atMs: number): Bracket {
+/** Finds the last sample at or before a time, and the first after it. */
+export function findBracket(clock: RevisionClock, atMs: number) {
   return {
     before: clock.findLast((sample) => sample.atMs <= atMs),
     after: clock.find((sample) => sample.atMs > atMs),

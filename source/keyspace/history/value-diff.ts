@@ -33,6 +33,9 @@ type ContentDiff =
 /** True if a difference is only about encryption, and so shows nothing of a secret value. */
 export const isAboutEncryption = (diff: ValueDiff): boolean => 'reencryption' in diff || 'encryption' in diff;
 
+/** Undefined for a key that does not exist. */
+type Value = Uint8Array | undefined;
+
 const nothing = new Uint8Array();
 
 /**
@@ -44,7 +47,7 @@ function textOf(value: Uint8Array, isOneSided: boolean): string | undefined {
 }
 
 /** Like `diffStoredValues`, but values in a recognized format, such as gzip, are compared by their content. */
-export function diffValues(before: Uint8Array | undefined, after: Uint8Array | undefined): ValueDiff {
+export function diffValues(before: Value, after: Value): ValueDiff {
   const [old, now] = [before, after].map((value) => value && recognizeValue(value));
   if ((old ?? now) === undefined || Buffer.compare(before ?? nothing, after ?? nothing) === 0) {
     return diffStoredValues(before, after);
@@ -59,10 +62,7 @@ export function diffValues(before: Uint8Array | undefined, after: Uint8Array | u
 }
 
 /** Like `diffValues`, but leaves out `metadata.managedFields`, as kubectl does. */
-export function diffWithoutManagers(
-  before: Uint8Array | undefined,
-  after: Uint8Array | undefined,
-): ValueDiff {
+export function diffWithoutManagers(before: Value, after: Value): ValueDiff {
   if (before === undefined || after === undefined) {
     return diffValues(before && printWithoutManagers(before), after && printWithoutManagers(after));
   }
@@ -72,13 +72,10 @@ export function diffWithoutManagers(
     : diff;
 }
 
-const contentOf = (value: Uint8Array | undefined, recognized: RecognizedValue | undefined) =>
+const contentOf = (value: Value, recognized: RecognizedValue | undefined) =>
   recognized?.text === undefined ? value : Buffer.from(recognized.text);
 
-function nameFormat(
-  value: Uint8Array | undefined,
-  recognized: RecognizedValue | undefined,
-): string | undefined {
+function nameFormat(value: Value, recognized: RecognizedValue | undefined): string | undefined {
   if (value === undefined || value.length === 0) {
     return undefined;
   }
@@ -89,7 +86,7 @@ function nameFormat(
  * Compares two values. Undefined stands for a key that does not exist. Stored Kubernetes objects are compared
  * by field, JSON by leaf, text by line, and everything else by byte.
  */
-export function diffStoredValues(before: Uint8Array | undefined, after: Uint8Array | undefined): ValueDiff {
+export function diffStoredValues(before: Value, after: Value): ValueDiff {
   const one = before ?? nothing;
   const other = after ?? nothing;
   if (Buffer.compare(one, other) === 0) {

@@ -7,12 +7,9 @@ import type { ReadingSize } from './database-bytes.js';
 import type { UsageRow } from './usage.js';
 import type { UsageEstimate } from './usage-estimate.js';
 
-export interface UsageSum {
-  readonly keys: number;
+export interface UsageSum extends Omit<UsageEstimate, 'bytes'> {
   /** undefined when the bytes of any row are not known. */
   readonly bytes: number | undefined;
-  readonly errorBytes: number;
-  readonly sampled: number;
 }
 
 export function sumOfRows(rows: readonly UsageRow[]): UsageSum {

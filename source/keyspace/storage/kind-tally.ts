@@ -106,18 +106,7 @@ export class KindTally {
     this.#sampleStep = Math.max(1, Math.ceil(expected / writersSampled));
   }
 
-  get facts(): Pick<
-    KindStorage,
-    | 'read'
-    | 'bytes'
-    | 'largest'
-    | 'types'
-    | 'protections'
-    | 'damage'
-    | 'writers'
-    | 'sampledNamespaces'
-    | 'deletions'
-  > {
+  get facts(): Omit<KindStorage, 'resource' | 'directory' | 'count' | 'problem' | 'keys'> {
     return {
       read: this.#read,
       bytes: this.#bytes,

@@ -11,6 +11,7 @@ import {
 import { readRelease } from '../../kubernetes/objects/versions/release.js';
 import { surveyUsage, type UsagePorts } from '../search/usage.js';
 import { defaultSeparator } from '../tree/separator.js';
+import type { KindStorage } from './kind-storage.js';
 import { findPlaintext } from './kind-tally.js';
 
 export interface RegistryPorts extends UsagePorts {
@@ -25,11 +26,7 @@ export interface RegistryPorts extends UsagePorts {
   readonly apiServerImage?: string | undefined;
 }
 
-export interface CountedKind {
-  readonly resource: string;
-  readonly directory: string;
-  readonly count: number;
-}
+export type CountedKind = Pick<KindStorage, 'resource' | 'directory' | 'count'>;
 
 export interface CountedKinds {
   readonly revision: number;

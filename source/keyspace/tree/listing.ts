@@ -15,18 +15,15 @@ import {
   type RangeSpec,
   type Region,
 } from './listing-plan.js';
-import type { RangeBatch } from './range-batch.js';
+import type { RangeBatch, ReadOptions } from './range-batch.js';
 import { joinResponses, splitRequest } from './readable-parts.js';
 
-export type RangeFunction = (
-  request: Partial<RangeRequest>,
-  options: { readonly signal?: AbortSignal | undefined },
-) => Promise<RangeResponse>;
+export type RangeFunction = (request: Partial<RangeRequest>, options: ReadOptions) => Promise<RangeResponse>;
 
 /** Reads a range in chunks. Rejects with the kind `unimplemented` when the server does not support it. */
 export type RangeStreamFunction = (
   request: Partial<RangeRequest>,
-  options: { readonly signal?: AbortSignal | undefined },
+  options: ReadOptions,
 ) => AsyncIterable<RangeResponse>;
 
 export interface ListingPorts {

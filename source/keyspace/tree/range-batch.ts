@@ -8,7 +8,7 @@ import {
 } from '../../../proto/generated/etcdserverpb.js';
 import { isInvalidRequest, isNoSpace, isUnimplemented } from '../../etcd/client/read-failure.js';
 
-interface ReadOptions {
+export interface ReadOptions {
   readonly signal?: AbortSignal | undefined;
 }
 

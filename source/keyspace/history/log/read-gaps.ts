@@ -7,13 +7,12 @@ import {
 } from '../../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
+import type { Span } from '../../tree/partition.js';
 import { GapTally } from './gap-tally.js';
 import type { OpenHistory } from './open-history.js';
 import { createPastClient } from './past-client.js';
 
-export interface PastSpan {
-  readonly from: ByteString;
-  readonly to: ByteString;
+export interface PastSpan extends Span {
   readonly revision: number;
 }
 

@@ -1,5 +1,6 @@
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { likelyRegistryKey } from '../../../kubernetes/codec/registry-key.js';
+import type { LoggedChange } from '../../watch/log-entry.js';
 import { readWriteTime } from '../log/write-time.js';
 import { parseRenewTime } from '../moment-clocks.js';
 import type { RevisionClock, RevisionSample } from '../revision-clock.js';
@@ -7,13 +8,7 @@ import type { ChangeReader } from '../timeline/change-reader.js';
 import { countLeading } from '../timeline/time-bounds.js';
 import type { RevisionRange } from '../timeline/timeline.js';
 
-interface DatedChange {
-  readonly key: ByteString;
-  readonly revision: number;
-  readonly type: 'created' | 'updated' | 'deleted';
-  readonly before: Uint8Array | undefined;
-  readonly after: Uint8Array | undefined;
-}
+type DatedChange = Pick<LoggedChange, 'key' | 'revision' | 'type' | 'before' | 'after'>;
 
 /** Between two renewals that are further apart, an object's own time is worth decoding. A pod's time always is. */
 const closeMs = 15_000;

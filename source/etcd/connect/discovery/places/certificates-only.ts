@@ -15,7 +15,7 @@ interface Certificates {
 }
 
 /** RKE1 runs etcd in a Docker container. The member's certificate is named like `kube-etcd-10-0-0-1.pem`. */
-export const rke1: DiscoveryPlace = createPlace('RKE1', '/etc/kubernetes/ssl', { kind: 'rke1' }, findOfRke1);
+export const rke1 = createPlace('RKE1', '/etc/kubernetes/ssl', { kind: 'rke1' }, findOfRke1);
 
 async function findOfRke1(host: HostFiles, directory: string): Promise<Certificates> {
   const members = await listNames(host, directory, /^kube-etcd-.*(?<!-key)\.pem$/u);
@@ -30,12 +30,7 @@ async function findOfRke1(host: HostFiles, directory: string): Promise<Certifica
 }
 
 /** Talos starts etcd itself. Its disk is visible from a pod. */
-export const talos: DiscoveryPlace = createPlace(
-  'Talos',
-  '/system/secrets/etcd',
-  { kind: 'talos' },
-  findOfTalos,
-);
+export const talos = createPlace('Talos', '/system/secrets/etcd', { kind: 'talos' }, findOfTalos);
 
 async function findOfTalos(host: HostFiles, directory: string): Promise<Certificates> {
   const pair = createPair(directory, 'admin');

@@ -13,12 +13,8 @@ const directories = { microk8s: '/var/snap/microk8s/current', canonical: '/var/s
 const argumentsPath = (directory: string): string => `${directory}/args/kube-apiserver`;
 
 /** MicroK8s and Canonical Kubernetes. They usually keep their data in dqlite, not in etcd. */
-export const microk8s: DiscoveryPlace = createPlace(
-  'MicroK8s',
-  directories.microk8s,
-  'snap.microk8s.daemon-etcd',
-);
-export const canonical: DiscoveryPlace = createPlace('Canonical K8s', directories.canonical);
+export const microk8s = createPlace('MicroK8s', directories.microk8s, 'snap.microk8s.daemon-etcd');
+export const canonical = createPlace('Canonical K8s', directories.canonical);
 
 /** Reads the flags of a snap's API server. @throws ConnectionError */
 export async function readSnapApiServer(host: HostFiles): Promise<ApiServer | undefined> {
