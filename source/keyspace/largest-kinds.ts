@@ -44,18 +44,13 @@ export async function measureKinds({
   const either = signal === undefined ? limit : AbortSignal.any([signal, limit]);
   const ports: UsagePorts = { ...reads, signal: either, ...(registryRoots && { registryRoots }) };
   try {
-    return await measure('kind', ports).catch(measureByPrefix(ports));
+    return await measure('kind', ports).catch((error: unknown) =>
+      error instanceof UsageError ? measure('prefix', ports) : undefined,
+    );
   } catch {
     return undefined;
   }
 }
-
-const measureByPrefix = (ports: UsagePorts) => (error: unknown) => {
-  if (error instanceof UsageError) {
-    return measure('prefix', ports);
-  }
-  throw error;
-};
 
 async function measure(by: UsageBy, ports: UsagePorts): Promise<MeasuredKinds> {
   const survey = await surveyUsage({ by, prefix: '', separator: defaultSeparator, depth: 1 }, ports);

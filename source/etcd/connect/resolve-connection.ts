@@ -275,10 +275,11 @@ async function resolveInstance(
   };
 }
 
-function resolveLoopback(discovery: Discovery, wantsTls: boolean) {
+function resolveLoopback({ attempts }: Discovery, wantsTls: boolean) {
   const endpoint = `${wantsTls ? 'https' : 'http'}://${loopback}`;
   const defaults: ConnectionDefaults = { source: loopback, values: new Map([['endpoints', endpoint]]) };
-  const [origin, obstacles] = [`found an etcd that responds at ${endpoint}`, listObstacles(discovery)];
+  const origin = `found an etcd that responds at ${endpoint}`;
+  const obstacles = attempts.filter(({ isThere }) => isThere).flatMap(({ problems }) => problems);
   const told = obstacles.length > 0 ? { notes: [...obstacles, origin] } : { notes: [], origin };
   return { defaults, source: 'loopback', ...told, otherMembers: [] };
 }
@@ -460,11 +461,6 @@ function describeLoopbackProblem(state: LoopbackState): string {
     case 'silence':
       return 'no etcd responds.';
   }
-}
-
-/** The problems of installations that exist on this host, but could not be used. */
-function listObstacles({ attempts }: Discovery): readonly string[] {
-  return attempts.filter(({ isThere }) => isThere).flatMap(({ problems }) => problems);
 }
 
 /** Says where the files were searched if that is not `/`, or that a node's debug pod has them elsewhere. */

@@ -136,6 +136,7 @@ export function readMetricsPage(page: string, atMs: number): MetricsReading | un
   }
   const byName = Map.groupBy(all, ({ name }) => name);
   const single = (name: string): number | undefined => finite(byName.get(name)?.[0]?.value);
+  const singles = Object.entries(values).map(([field, name]) => [field, single(name)]);
   const startedAt = single(startTime);
   return {
     atMs,
@@ -147,32 +148,10 @@ export function readMetricsPage(page: string, atMs: number): MetricsReading | un
     linkHeartbeatBytes: finite(
       byName.get(receivedBytes)?.find(({ labels }) => labels.get('From') === '0')?.value,
     ),
-    slowApplies: single(values.slowApplies),
-    slowReadIndexes: single(values.slowReadIndexes),
-    lateHeartbeats: single(values.lateHeartbeats),
-    failedProposals: single(values.failedProposals),
-    leaderChanges: single(values.leaderChanges),
-    defragmentations: single(values.defragmentations),
-    pendingProposals: single(values.pendingProposals),
-    slowWatchers: single(values.slowWatchers),
-    keys: single(values.keys),
-    residentBytes: single(values.residentBytes),
-    cpuSeconds: single(values.cpuSeconds),
-    openFiles: single(values.openFiles),
-    openFilesMax: single(values.openFilesMax),
-    quota: single(values.quota),
-    dbSize: single(values.dbSize),
-    dbSizeInUse: single(values.dbSizeInUse),
     calls: readCalls(byName),
-    clientSentBytes: single(values.clientSentBytes),
-    clientReceivedBytes: single(values.clientReceivedBytes),
     peerSentBytes: sumValues(byName.get(sentBytes)),
     peerReceivedBytes: sumValues(byName.get(receivedBytes)),
-    watchers: single(values.watchers),
-    watchStreams: single(values.watchStreams),
-    grantedLeases: single(values.grantedLeases),
-    revokedLeases: single(values.revokedLeases),
-    compactRevision: single(values.compactRevision),
+    ...(Object.fromEntries(singles) as Record<keyof typeof values, number | undefined>),
   };
 }
 

@@ -30,11 +30,12 @@ export function summarizeReadings(
     backendCommit: measureTiming(latest.backendCommit, base?.backendCommit),
     peers: latest.peers.map((peer): PeerMetrics => {
       const then = base?.peers.find(({ id }) => id === peer.id);
+      const previous = earlier.at(-1)?.peers.find(({ id }) => id === peer.id);
       return {
         id: peer.id,
         roundTrip: measureTiming(peer.roundTrip, then?.roundTrip),
         // A peer that was just restarted connects within a second.
-        isConnected: peer.isConnected === false ? wasConnected(earlier.at(-1), peer.id) : peer.isConnected,
+        isConnected: peer.isConnected === false ? previous?.isConnected : peer.isConnected,
       };
     }),
     slowApplies: count((reading) => reading.slowApplies),
@@ -53,10 +54,6 @@ export function summarizeReadings(
     dbSizeInUse: latest.dbSizeInUse,
     readings: [...earlier, latest],
   };
-}
-
-function wasConnected(reading: MetricsReading | undefined, id: bigint): boolean | undefined {
-  return reading?.peers.find((peer) => peer.id === id)?.isConnected;
 }
 
 function measureTiming(now: Histogram | undefined, then: Histogram | undefined): Timing | undefined {

@@ -53,10 +53,7 @@ const timeFields = selectFields(['spec.renewTime', 'metadata.creationTimestamp']
 
 function parseTime({ value }: KeyValue, ...path: readonly string[]): number | undefined {
   const described = describeValue(value, timeFields);
-  if (described.kind !== 'object') {
-    return undefined;
-  }
-  const atMs = Date.parse(textAt(described.tree, ...path));
+  const atMs = described.kind === 'object' ? Date.parse(textAt(described.tree, ...path)) : Number.NaN;
   return Number.isNaN(atMs) ? undefined : atMs;
 }
 

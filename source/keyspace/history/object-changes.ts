@@ -8,7 +8,7 @@ import { parseVerbatimJson } from '../../kubernetes/codec/json.js';
 import { removeManagedFields } from '../../kubernetes/codec/managed-fields.js';
 import { objectYaml } from '../../kubernetes/codec/object-text.js';
 import { compactJson } from '../../kubernetes/codec/print-json.js';
-import { TooLargeError } from '../../kubernetes/codec/print-lines.js';
+import { printUnlessTooLarge } from '../../kubernetes/codec/print-lines.js';
 import { isList, isMap, type KubeTree } from '../../kubernetes/codec/tree.js';
 
 /** A changed value at a path such as `spec.containers[0].image`. */
@@ -169,13 +169,4 @@ export function printWithoutManagers(value: Uint8Array): Uint8Array {
   return text === undefined ? value : Buffer.from(text);
 }
 
-function printYaml(object: KubeObject): string | undefined {
-  try {
-    return objectYaml(object);
-  } catch (error) {
-    if (error instanceof TooLargeError) {
-      return undefined;
-    }
-    throw error;
-  }
-}
+const printYaml = (object: KubeObject): string | undefined => printUnlessTooLarge(() => objectYaml(object));

@@ -85,11 +85,8 @@ async function listDirectories(
   while (!listing.done) {
     for (const discovery of await listing.readDiscoveries(signal)) {
       if (discovery.kind === 'directory' && discovery.firstKey !== undefined) {
-        directories.set(discovery.path, {
-          path: discovery.path,
-          firstKey: discovery.firstKey,
-          keys: discovery.count ?? 0,
-        });
+        const { path, firstKey, count = 0 } = discovery;
+        directories.set(path, { path, firstKey, keys: count });
       } else if (discovery.kind === 'counted') {
         const directory = directories.get(discovery.path);
         if (directory !== undefined) {

@@ -7,10 +7,11 @@ import { type ByteString, prefixEnd } from '../../base/bytes/byte-string.js';
 import { registrySign } from '../../kubernetes/codec/registry-children.js';
 import { usualRoots } from '../../kubernetes/codec/resources.js';
 import { childOf } from '../tree/child.js';
-import { DirectoryListing, type ListingPorts } from '../tree/listing.js';
+import { DirectoryListing } from '../tree/listing.js';
 import { listGaps, type Span, spansBetween } from '../tree/partition.js';
 import { noSeparator } from '../tree/separator.js';
 import type { CountedSpan, UsageGroup, UsageSurvey } from './usage-groups.js';
+import type { SurveyPorts } from './usage-survey.js';
 
 /** Keys that nobody has counted. */
 export interface UncountedSpan extends Span {
@@ -45,17 +46,15 @@ const directoriesMax = 1_000;
 export class GroupDivider {
   readonly #survey: UsageSurvey;
   readonly #isPast: boolean;
-  readonly #ports: ListingPorts;
-  readonly #signal: AbortSignal | undefined;
+  readonly #ports: SurveyPorts;
   /** By the root of their registry. */
   readonly #namespaces = new Map<ByteString, Promise<readonly ByteString[]>>();
   #leaves = 0;
 
-  constructor(survey: UsageSurvey, isPast: boolean, ports: ListingPorts, signal: AbortSignal | undefined) {
+  constructor(survey: UsageSurvey, isPast: boolean, ports: SurveyPorts) {
     this.#survey = survey;
     this.#isPast = isPast;
     this.#ports = ports;
-    this.#signal = signal;
   }
 
   /**
@@ -120,7 +119,7 @@ export class GroupDivider {
     const listing = new DirectoryListing({ prefix, separator, revision, isPast: this.#isPast }, this.#ports);
     const names = new Set<ByteString>();
     while (!listing.done && names.size < namespacesMax) {
-      for (const each of await listing.readDiscoveries(this.#signal)) {
+      for (const each of await listing.readDiscoveries(this.#ports.signal)) {
         names.add((each.kind === 'leaf' ? each.found.key + separator : each.path).slice(prefix.length));
       }
     }
@@ -145,7 +144,7 @@ export class GroupDivider {
     const directories = new Map<ByteString, CountedSpan>();
     const leaves: ByteString[] = [];
     while (!listing.done && leaves.length < leavesMax && directories.size < directoriesMax) {
-      for (const found of await listing.readDiscoveries(this.#signal)) {
+      for (const found of await listing.readDiscoveries(this.#ports.signal)) {
         if (found.kind === 'leaf') {
           leaves.push(found.found.key);
         } else {

@@ -61,20 +61,18 @@ interface Listed {
   readonly leaves: Thinned;
 }
 
-export interface SurveyOptions {
+export interface SurveyPorts extends ListingPorts {
   readonly signal?: AbortSignal | undefined;
   /** Called with the number of keys counted so far. */
-  readonly progress: (keys: number) => void;
-  /** Possible roots of the registry; the usual ones when left out. */
-  readonly roots?: readonly ByteString[] | undefined;
+  readonly progress?: (progress: { readonly kind: 'counting'; readonly keys: number }) => void;
+  /** Possible roots of the Kubernetes registry; the usual ones when left out. */
+  readonly registryRoots?: readonly ByteString[];
 }
 
 /** Counts keys with bounded requests, all at one revision as long as the server keeps it. */
 export class UsageSurveyor {
   readonly #query: UsageQuery;
-  readonly #ports: ListingPorts;
-  readonly #signal: AbortSignal | undefined;
-  readonly #progress: (keys: number) => void;
+  readonly #ports: SurveyPorts;
   /** Possible roots of the registry; once it is found, its actual roots. */
   #roots: readonly ByteString[];
   #revision: number | undefined;
@@ -84,12 +82,10 @@ export class UsageSurveyor {
   readonly #rest = new Thinned(restMost);
   readonly #restSpans: CountedSpan[] = [];
 
-  constructor(query: UsageQuery, ports: ListingPorts, { signal, progress, roots }: SurveyOptions) {
+  constructor(query: UsageQuery, ports: SurveyPorts) {
     this.#query = query;
     this.#ports = ports;
-    this.#signal = signal;
-    this.#progress = progress;
-    this.#roots = roots ?? usualRoots;
+    this.#roots = ports.registryRoots ?? usualRoots;
     this.#revision = query.revision;
   }
 
@@ -194,7 +190,7 @@ export class UsageSurveyor {
         return root;
       }
     }
-    const found = await findRegistry(this.#revision, this.#ports, this.#signal);
+    const found = await findRegistry(this.#revision, this.#ports, this.#ports.signal);
     if (found !== undefined) {
       return found;
     }
@@ -273,12 +269,9 @@ export class UsageSurveyor {
       const { directories, leaves } = await this.#list(kind.path, kind.keys);
       this.#addRest(kind.path, directories, leaves);
       for (const each of directories) {
-        const known = namespaces.get(each.name);
-        if (known === undefined) {
-          namespaces.set(each.name, [each]);
-        } else {
-          known.push(each);
-        }
+        const known = namespaces.get(each.name) ?? [];
+        known.push(each);
+        namespaces.set(each.name, known);
       }
     }
     return [...namespaces].map(([name, directories]) => buildGroup(name, directories));
@@ -304,7 +297,7 @@ export class UsageSurveyor {
     const firstKeys = new Map<ByteString, ByteString>();
     const leaves = new Thinned(restMost);
     while (!listing.done) {
-      for (const discovery of await listing.readDiscoveries(this.#signal)) {
+      for (const discovery of await listing.readDiscoveries(this.#ports.signal)) {
         if (discovery.kind === 'leaf') {
           leaves.add(discovery.found.key);
         } else {
@@ -315,7 +308,7 @@ export class UsageSurveyor {
         }
       }
       this.#note(listing.revision ?? this.#revision);
-      this.#progress(Math.max(this.#counted, listing.cost.keysVisited));
+      this.#ports.progress?.({ kind: 'counting', keys: Math.max(this.#counted, listing.cost.keysVisited) });
     }
     this.#counted = Math.max(this.#counted, listing.cost.keysVisited);
     const directories = [...counts].map(([path, keys]) => ({
@@ -338,7 +331,7 @@ export class UsageSurveyor {
     const { batch, budget } = this.#ports;
     const counts: number[] = [];
     while (counts.length < spans.length) {
-      await budget.waitForRequest(this.#signal);
+      await budget.waitForRequest(this.#ports.signal);
       const asked = spans.slice(counts.length, counts.length + (batch?.most ?? 1));
       for (const { count, header } of await this.#readCounts(asked)) {
         if (this.#revision === undefined) {
@@ -353,7 +346,7 @@ export class UsageSurveyor {
 
   async #readCounts(spans: readonly Span[]): Promise<readonly RangeResponse[]> {
     const { batch, range } = this.#ports;
-    const options = { signal: this.#signal };
+    const options = { signal: this.#ports.signal };
     const requests = spans.map(({ from, to }) => ({
       key: rangeStart(from),
       rangeEnd: rangeEnd(to),

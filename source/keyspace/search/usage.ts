@@ -1,13 +1,12 @@
 /** The steps of `du`: count keys, then sample or read their values. */
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import type { ListingPorts } from '../tree/listing.js';
 import { KeyScan } from './key-scan.js';
 import type { UsageEstimate } from './usage-estimate.js';
 import { GroupFinder, type UsageGroup, type UsageSurvey } from './usage-groups.js';
 import { UsageSampler } from './usage-sample.js';
 import { GroupDivider } from './usage-strata.js';
-import { type UsageQuery, UsageSurveyor } from './usage-survey.js';
+import { type SurveyPorts, type UsageQuery, UsageSurveyor } from './usage-survey.js';
 
 export interface UsageRow {
   readonly group: UsageGroup;
@@ -22,13 +21,10 @@ export type UsageProgress =
   | { readonly kind: 'sampling'; readonly done: number; readonly of: number }
   | { readonly kind: 'reading'; readonly keys: number; readonly of: number; readonly bytes: number };
 
-export interface UsagePorts extends ListingPorts {
-  readonly signal?: AbortSignal | undefined;
+export interface UsagePorts extends SurveyPorts {
   readonly progress?: (progress: UsageProgress) => void;
   /** Called with every value, when all are read. */
   readonly onValue?: (key: ByteString, value: Uint8Array) => void;
-  /** Possible roots of the Kubernetes registry; the usual ones when left out. */
-  readonly registryRoots?: readonly ByteString[];
 }
 
 /** Values to read of all groups together, and the least and most of one group. */
@@ -48,12 +44,7 @@ const concurrency = 3;
 
 /** Counts keys with bounded requests. Reads no values. */
 export function surveyUsage(query: UsageQuery, ports: UsagePorts): Promise<UsageSurvey> {
-  const reportProgress = (keys: number): void => ports.progress?.({ kind: 'counting', keys });
-  return new UsageSurveyor(query, ports, {
-    signal: ports.signal,
-    progress: reportProgress,
-    roots: ports.registryRoots,
-  }).survey();
+  return new UsageSurveyor(query, ports).survey();
 }
 
 /** Lists the groups of a survey without bytes. The rest comes last, if it has keys. */
@@ -77,12 +68,9 @@ export async function sampleUsage(
   const each = Math.floor(valuesInAll / Math.max(1, rows.length));
   const values = Math.max(valuesLeast, Math.min(valuesMost, each));
   const keysPerPart = survey.keys / valuesInAll;
-  const sampler = new UsageSampler(
-    { revision: survey.revision, isPast, values, keysPerPart },
-    ports,
-    ports.signal,
-  );
-  const divider = new GroupDivider(survey, isPast, ports, ports.signal);
+  const start = { revision: survey.revision, isPast, values, keysPerPart };
+  const sampler = new UsageSampler(start, ports, ports.signal);
+  const divider = new GroupDivider(survey, isPast, ports);
   return estimateRows(rows, ports, async (group) => {
     const parts =
       group.keys <= values ? group.spans : await divider.divide(group, sampler.countParts(group.keys));

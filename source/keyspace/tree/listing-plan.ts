@@ -262,7 +262,8 @@ export class ListingPlan {
   #take(part: ListingPart, { keys, count }: RangeResult): void {
     if (part.known !== undefined) {
       if (count > 0) {
-        this.#find(part, part.known, count, keys[0]?.key);
+        part.found = [this.#directory(part.known, count, keys[0]?.key)];
+        this.#estimates.addChildCount(count);
       }
       return;
     }
@@ -310,11 +311,6 @@ export class ListingPlan {
       this.#close(directory, at - start);
     }
     return { path, open: undefined, closed: at };
-  }
-
-  #find(part: ListingPart, path: ByteString, count: number, firstKey: ByteString | undefined): void {
-    part.found = [this.#directory(path, count, firstKey)];
-    this.#estimates.addChildCount(count);
   }
 
   #directory(path: ByteString, count: number | undefined, firstKey: ByteString | undefined): FoundDirectory {

@@ -8,13 +8,7 @@ import type { Budget } from './budget.js';
 import { type Discovery, toFoundKey } from './discovery.js';
 import type { Layout } from './layout.js';
 import { type ListingCost, noCost } from './listing-cost.js';
-import {
-  ListingPlan,
-  type RangeQuery,
-  type RangeResult,
-  type RangeSpec,
-  type Region,
-} from './listing-plan.js';
+import { ListingPlan, type RangeQuery, type RangeSpec, type Region } from './listing-plan.js';
 import type { RangeBatch, ReadOptions } from './range-batch.js';
 import { joinResponses, splitRequest } from './readable-parts.js';
 
@@ -286,7 +280,7 @@ export class DirectoryListing {
         `The server counts ${count} keys here, but sends none; check that the endpoint is an etcd.`,
       );
     }
-    this.#plan.applyResult(query, toRangeResult(response));
+    this.#plan.applyResult(query, { keys: kvs.map(toFoundKey), count });
   }
 
   #handleFailure(
@@ -342,10 +336,6 @@ function groupQueries(
     keys += query.keys;
   }
   return requests;
-}
-
-function toRangeResult({ kvs, count }: RangeResponse): RangeResult {
-  return { keys: kvs.map(toFoundKey), count };
 }
 
 function rangeRequest(range: RangeSpec, revision: number | undefined) {

@@ -67,7 +67,8 @@ export class RangeBatch {
     }
     const some = requests.slice(0, this.#most);
     try {
-      return toRangeResponses(await this.#calls.txn({ success: some.map(readOp) }, options), some.length);
+      const success = some.map((each) => RequestOp.create({ requestRange: RangeRequest.create(each) }));
+      return toRangeResponses(await this.#calls.txn({ success }, options), some.length);
     } catch (error) {
       if (isNoSpace(error)) {
         // Before 3.4.20 and 3.5.7, a full etcd refuses every transaction, and raises its alarm for each.
@@ -81,10 +82,6 @@ export class RangeBatch {
       return this.#readSome(requests, options);
     }
   }
-}
-
-function readOp(request: Partial<RangeRequest>): RequestOp {
-  return RequestOp.create({ requestRange: RangeRequest.create(request) });
 }
 
 function toRangeResponses({ header, responses }: TxnResponse, requested: number): readonly RangeResponse[] {

@@ -16,7 +16,7 @@ import { JsonError, parseJson } from '../../kubernetes/codec/json.js';
 import { objectYaml } from '../../kubernetes/codec/object-text.js';
 import { type Owners, ownersOf } from '../../kubernetes/codec/owners.js';
 import { kubectlJson } from '../../kubernetes/codec/print-json.js';
-import { TooLargeError } from '../../kubernetes/codec/print-lines.js';
+import { printUnlessTooLarge } from '../../kubernetes/codec/print-lines.js';
 import { yamlText } from '../../kubernetes/codec/print-yaml.js';
 import { isRegistryKey } from '../../kubernetes/codec/registry-key.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
@@ -253,17 +253,6 @@ function describeGuesses(nature: ValueNature, value: Uint8Array): readonly strin
   }
   const bytes = bufferOf(value);
   return [`As int64: ${bytes.readBigInt64BE()} big-endian, ${bytes.readBigInt64LE()} little-endian.`, ''];
-}
-
-function printUnlessTooLarge(print: () => string): string | undefined {
-  try {
-    return print();
-  } catch (error) {
-    if (error instanceof TooLargeError) {
-      return undefined;
-    }
-    throw error;
-  }
 }
 
 const objectText = (object: KubeObject, format: ValueFormat): string | undefined =>

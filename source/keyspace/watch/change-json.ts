@@ -31,12 +31,7 @@ function keyValue(key: Uint8Array, of: ValueOf, isMasked: boolean): Json {
   const { facts } = of;
   return {
     ...bytesField('key', key),
-    ...(facts === undefined
-      ? {}
-      : {
-          ...versionFields(facts),
-          ...leaseField(facts.lease),
-        }),
+    ...(facts && { ...versionFields(facts), ...leaseField(facts.lease) }),
     ...valueFields(of, isMasked),
   };
 }
@@ -125,13 +120,9 @@ export function markJson(mark: LoggedMark): Json {
     }
     case 'cut':
       return { type: 'interrupted', time, error: mark.reason };
-    case 'hole':
-      return {
-        type: 'hole',
-        time,
-        fromRevision: mark.fromRevision,
-        toRevision: mark.toRevision,
-        reason: mark.reason,
-      };
+    case 'hole': {
+      const { fromRevision, toRevision, reason } = mark;
+      return { type: 'hole', time, fromRevision, toRevision, reason };
+    }
   }
 }

@@ -6,6 +6,17 @@ export class TooLargeError extends ExpectedError {
   override readonly name = 'TooLargeError';
 }
 
+export function printUnlessTooLarge(print: () => string): string | undefined {
+  try {
+    return print();
+  } catch (error) {
+    if (error instanceof TooLargeError) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
 /** Far more than any object needs. A small but deep value can become huge by its indentation alone. */
 const charactersMax = 64_000_000;
 

@@ -87,7 +87,8 @@ async function takeLock(path: string, attempts: number): Promise<void> {
       if (errorCode(error) !== 'EEXIST') {
         throw error;
       }
-      const takenMs = await readChangeTime(path);
+      // Tells one holder of the lock from the next. Undefined when the lock was just given back.
+      const takenMs = (await stat(path).catch(() => undefined))?.ctimeMs;
       if (takenMs !== heldSinceMs) {
         heldSinceMs = takenMs;
         attempt = 1;
@@ -100,11 +101,6 @@ async function takeLock(path: string, attempts: number): Promise<void> {
       await pause(lockPauseMs);
     }
   }
-}
-
-/** Tells one holder of the lock from the next. Undefined when the lock was just given back. */
-async function readChangeTime(path: string): Promise<number | undefined> {
-  return (await stat(path).catch(() => undefined))?.ctimeMs;
 }
 
 function explainFileError(error: unknown, what: string): unknown {

@@ -44,15 +44,10 @@ async function readWindow(
   [from, toRevision]: readonly [number, number],
   signal: AbortSignal | undefined,
 ): Promise<Omit<ChangesPage, 'nextRevision'>> {
+  const keys = { key, rangeEnd: new Uint8Array() };
   const pages: ChangesPage[] = [];
   for (let next: number | undefined = from; next !== undefined && next <= toRevision; ) {
-    const request = {
-      key,
-      rangeEnd: new Uint8Array(),
-      fromRevision: next,
-      toRevision,
-      values: 'none',
-    } as const;
+    const request = { ...keys, fromRevision: next, toRevision, values: 'none' } as const;
     const page: ChangesPage = await past.read(
       (history, options) => history.changes(request, options),
       signal,

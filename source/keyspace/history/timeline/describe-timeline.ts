@@ -6,13 +6,8 @@ import { nameLog } from '../log/history-extent.js';
 import { formatSpan } from './time-bounds.js';
 import type { Bypass, Timeline, WritersCheck } from './timeline.js';
 
-export function describeOrigin({
-  origin,
-  endMs,
-  fromRevision,
-  toRevision,
-  unplacedWrites = 0,
-}: Timeline): string {
+export function describeOrigin(timeline: Timeline): string {
+  const { origin, endMs, fromRevision, toRevision, unplacedWrites = 0 } = timeline;
   if (origin.kind === 'log') {
     const older = `, which cannot prove ${formatCount(unplacedWrites, 'earlier write')}; a backup of that time can (--backups)`;
     return `History ${nameLog(endMs === undefined)}${unplacedWrites === 0 ? '' : older}.`;

@@ -207,12 +207,8 @@ export interface OpenSource {
 }
 
 /** The history of the WAL is used directly. Its first call shows whether it can be read. */
-function openLog({
-  openHistory,
-  client,
-  signal,
-  onProgress,
-}: TimelinePorts): Promise<OpenSource | NoLogError> {
+function openLog(ports: TimelinePorts): Promise<OpenSource | NoLogError> {
+  const { openHistory, client, signal, onProgress } = ports;
   return new Past(client, openHistory, {})
     .read(async (source): Promise<OpenSource> => {
       const reach = await source.reach(Number.MAX_SAFE_INTEGER, { signal, onProgress });

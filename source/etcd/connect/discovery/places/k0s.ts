@@ -121,11 +121,6 @@ function createExternalCandidate(cluster: YamlValue, path: string): Candidate {
     textOf(findYamlValue(cluster, field)),
   );
   const client = { name: 'k0s', certificate, key };
-  return createRemoteCandidate({
-    source,
-    evidence: `k0s configuration ${path}`,
-    endpoints,
-    authority,
-    client,
-  });
+  const evidence = `k0s configuration ${path}`;
+  return createRemoteCandidate({ source, evidence, endpoints, authority, client });
 }

@@ -90,13 +90,8 @@ function findKine(
       `${source} keeps its data in a SQL database here, behind kine with TLS: give --endpoints unixs://${socket} --cacert ${tls}/server-ca.crt --cert ${tls}/client.crt --key ${tls}/client.key --tls-server-name localhost.`,
     );
   }
-  return createKineCandidate(host, {
-    distribution: source,
-    unit: flags.server.unit,
-    socket,
-    dataSource,
-    directory,
-  });
+  const { unit } = flags.server;
+  return createKineCandidate(host, { distribution: source, unit, socket, dataSource, directory });
 }
 
 /** The settings in etcd's configuration file, unless they were changed. */
