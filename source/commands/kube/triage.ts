@@ -4,7 +4,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { isOnWorker } from '../../etcd/connect/connection-error.js';
 import { openHost } from '../../host/host-files.js';
 import { findFailure } from '../../host/probe-result.js';
-import { readNewestMoment } from '../../keyspace/history/newest-moment.js';
+import { readNewestMoment } from '../../keyspace/history/find-moment.js';
 import { diagnose, diagnoseObjects, focusOnKubernetes, kubernetesExitCode } from '../../triage/diagnose.js';
 import { isSilent } from '../../triage/evidence/cluster/responding-members.js';
 import type { KubernetesEvidence } from '../../triage/evidence/kubernetes/evidence.js';

@@ -57,7 +57,7 @@ async function connectWhenRead(
 ): Promise<EtcdClient> {
   const [contents, { readNewestMoment }, { createDecryptingClient }] = await Promise.all([
     served.contents,
-    import('../../keyspace/history/newest-moment.js'),
+    import('../../keyspace/history/find-moment.js'),
     import('../../kubernetes/encryption/decrypting-client.js'),
     import('../../etcd/client/client.js'),
   ]);

@@ -13,8 +13,8 @@ import {
 } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { readNewestMoment } from '../../keyspace/history/find-moment.js';
 import type { Moment } from '../../keyspace/history/moment.js';
-import { readNewestMoment } from '../../keyspace/history/newest-moment.js';
 import { planReplay } from '../../keyspace/history/replay/plan-replay.js';
 import { approximateText, type RateTable } from '../../keyspace/watch/rates.js';
 import type { Invocation } from '../shared/command.js';

@@ -7,7 +7,7 @@ import { describeDiscontinuity } from '../../etcd/client/continuity/discontinuit
 import type { EtcdError } from '../../etcd/client/errors.js';
 import { observe } from '../../host/observe.js';
 import { findValue } from '../../host/probe-result.js';
-import { countChange } from '../../keyspace/watch/count-change.js';
+import { countChange, WriterBudget } from '../../keyspace/watch/count-change.js';
 import { wholeBytesMax } from '../../keyspace/watch/log-entry.js';
 import { toLoggedChange } from '../../keyspace/watch/logged-change.js';
 import {
@@ -17,7 +17,6 @@ import {
   ratesKeptSeconds,
   unnamed,
 } from '../../keyspace/watch/rates.js';
-import { WriterBudget } from '../../keyspace/watch/writer-budget.js';
 import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
 import { averageSteps } from '../../triage/evidence/load/cluster-load.js';
 import { LoadSampler } from '../../triage/probe.js';

@@ -304,3 +304,12 @@ async function findBetween(
   const times = { atMs, beforeMs: before.atMs, afterMs: after.atMs };
   return { kind: 'candidates', candidates: { earliest: found.moment, latestRevision, ...times } };
 }
+
+/**
+ * Reads the newest revision and its time, which is known if a Kubernetes keeps its Leases here. It takes a few small
+ * reads. Rejects as the client does.
+ */
+export async function readNewestMoment(client: Pick<EtcdClient, 'kv'>, nowMs: number): Promise<Moment> {
+  const found = await findMoment({ kind: 'back', revisions: 0 }, { client, clock: [], nowMs });
+  return found.kind === 'moment' ? found.moment : { revision: found.newest, time: undefined };
+}

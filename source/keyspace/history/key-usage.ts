@@ -9,8 +9,7 @@ import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { KeyScan } from '../search/key-scan.js';
 import type { KeyUsagePlan, KeyUsagePorts } from './key-usage-plan.js';
 import { countOldRevisions } from './old-revisions.js';
-import { toPrefixRanges } from './replay-revisions.js';
-import { sizeOf, tallyChanges } from './tally-changes.js';
+import { sizeOf, tallyChanges, toPrefixRanges } from './replay-revisions.js';
 
 /** Sizes count keys and values, without the overhead of the database. */
 export interface KeySize {

@@ -3,6 +3,7 @@
 import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
+import { isLargeRead } from '../../base/large-read.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { KeySpan } from '../../etcd/client/granted-keys.js';
 import { DamageFinder } from '../../kubernetes/codec/damage.js';
@@ -13,7 +14,7 @@ import { RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
 import { type ListingPorts, UnreadableRangeError } from '../tree/listing.js';
 import { defaultSeparator } from '../tree/separator.js';
 import { BestMatches, type RankedKey } from './best-matches.js';
-import { limitEstimate, type ReadingSize } from './database-bytes.js';
+import { findBytesBound, limitEstimate, type ReadingSize } from './database-bytes.js';
 import { createJsonMatcher } from './json-matcher.js';
 import { KeyScan, type ScanCost, type ScannedKey, type ScanShift } from './key-scan.js';
 import { type KeyMatcher, keyMatcher, type MatchMode } from './matcher.js';
@@ -265,4 +266,36 @@ export class KeySearch {
       this.#unreadable.add(reason);
     }
   }
+}
+
+/** The names of this many keys take about 3 MB and 150 requests. */
+export const cheapKeysMax = 50_000;
+
+/** Bytes of values that the member may load from its database, page by page, without sending them. */
+const loadedBytesMax = 256_000_000;
+
+/**
+ * Decides whether a search may run without asking.
+ * Values count even in a search of names, because etcd answers a keys-only range by loading each value and
+ * dropping it. The database's size is an upper bound. A larger database may hold mostly old versions, so its
+ * values are sampled.
+ */
+export async function isCheapSearch(
+  options: SearchOptions,
+  { keys, bytes, revision }: SearchExtent,
+  ports: ListingPorts,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (keys > cheapKeysMax || isLargeRead({ bytes })) {
+    return false;
+  }
+  if (keys === 0 || readsValues(options) || !ports.budget.isPaced) {
+    return true;
+  }
+  const bound = await findBytesBound(ports, signal);
+  const isPast = options.revision !== undefined;
+  return (
+    bound <= loadedBytesMax ||
+    (await estimateValueBytes({ ...options, revision }, isPast, { ...ports, signal })) <= loadedBytesMax
+  );
 }

@@ -1,5 +1,4 @@
 import { type ByteString, endOfKeys, keyAfter, prefixEnd } from '../../base/bytes/byte-string.js';
-import { Account, type FoundDirectory } from './account.js';
 import { childOf } from './child.js';
 import type { Discovery, FoundKey } from './discovery.js';
 import {
@@ -13,6 +12,8 @@ import {
 } from './estimates.js';
 import { hasDirectories, type Layout, layoutSpans } from './layout.js';
 import {
+  Account,
+  type FoundDirectory,
   isPostponed,
   type LeafFound,
   type ListingPart,

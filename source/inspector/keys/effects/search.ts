@@ -1,9 +1,8 @@
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { describeReadingCost } from '../../../keyspace/search/describe-usage.js';
-import { KeySearch } from '../../../keyspace/search/key-search.js';
+import { isCheapSearch, KeySearch } from '../../../keyspace/search/key-search.js';
 import { limitPorts, measureReadableExtent } from '../../../keyspace/search/readable-extent.js';
-import { isCheapSearch } from '../../../keyspace/search/search-cost.js';
 import type { ListingPorts } from '../../../keyspace/tree/listing.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';

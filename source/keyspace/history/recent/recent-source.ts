@@ -12,7 +12,9 @@ import type {
 import { allKeys, type ByteString } from '../../../base/bytes/byte-string.js';
 import { sumOf } from '../../../base/collections.js';
 import { formatNumber } from '../../../base/text/quantities.js';
+import type { EtcdClient } from '../../../etcd/client/api.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
+import type { KeySpan } from '../../../etcd/client/granted-keys.js';
 import { findOldestReadableRevision } from '../../../etcd/client/history-edge.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { createDecryptingClient } from '../../../kubernetes/encryption/decrypting-client.js';
@@ -21,9 +23,12 @@ import { unaskedKeysMax } from '../../tree/budget.js';
 import type { OpenHistory } from '../log/open-history.js';
 import { NoLogError, Past } from '../log/past.js';
 import { findLeaseClock } from '../moment-clocks.js';
+import { planReplay } from '../replay/plan-replay.js';
+import type { RevisionSpan } from '../replay/span.js';
+import { tallyChanges, toPrefixRanges } from '../replay-revisions.js';
 import type { ChangeSource } from '../timeline/change-reader.js';
+import { ChangeCollector } from '../timeline/replayed-history.js';
 import type { Timeline } from '../timeline/timeline.js';
-import { type BoundedReplay, type ReplayPorts, replayBounded } from './bounded-replay.js';
 
 export interface RecentPorts extends ReplayPorts {
   readonly openHistory: OpenHistory | undefined;
@@ -242,4 +247,40 @@ function chooseRevision(proven: LoggedRevision | undefined, replayed: LoggedRevi
     return replayed;
   }
   return proven.isComplete ? proven : { ...replayed, user: proven.user, isLeaseEnd: proven.isLeaseEnd };
+}
+
+interface ReplayPorts {
+  /** Delivers values as they are stored. */
+  readonly client: EtcdClient;
+  /** The keys that the user may read, unless that is all keys. */
+  readonly spans?: readonly KeySpan[] | undefined;
+  /** The current number of keys, if the metrics have it. */
+  readonly knownKeys?: number | undefined;
+  readonly signal: AbortSignal;
+}
+
+interface BoundedReplay {
+  /** Has the changes after the revision `after`. */
+  readonly changes: ChangeCollector;
+  readonly after: number;
+  /** A clause that says why older revisions of the span were not replayed. */
+  readonly reason?: string;
+}
+
+/**
+ * Replays etcd's newest history without being asked to, so it reads less rather than delay a writer.
+ * @param span etcd must still have its revisions
+ * @throws EtcdError
+ */
+async function replayBounded(span: RevisionSpan, ports: ReplayPorts): Promise<BoundedReplay> {
+  const { client, spans, knownKeys } = ports;
+  const plan = await planReplay('recent-past', span, ports, { keys: knownKeys, ownKeys: spans && 'none' });
+  const ranges = spans === undefined ? toPrefixRanges('') : { prefixes: [], keys: [], spans };
+  const { tally, after } = await tallyChanges(plan, ranges, ports, () => new ChangeCollector(() => true));
+  if (after <= span.after) {
+    return { changes: tally, after };
+  }
+  const reason = after === plan.after ? plan.reason : undefined;
+  const usual = `a replay of more than ${formatNumber(span.newest - after)} revisions ${client.isPrivate ? 'takes long' : 'may delay writes'}`;
+  return { changes: tally, after, reason: reason ?? usual };
 }

@@ -1,5 +1,6 @@
 /** Draws the changes below the workloads of the pod tail, for the inspector and for the command. */
 
+import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { clockTime, formatNumber } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
@@ -8,11 +9,11 @@ import type { LogEntry, LoggedChange } from '../log-entry.js';
 import { isPastChange, isSummarized, thinOutNews } from '../pod-news.js';
 import type { PodScope } from '../pod-scope.js';
 import { changeRow } from './change-row.js';
-import { foldRepeats, maskPodSuffix, type Repeats } from './fold-repeats.js';
 import type { KeyName } from './key-name.js';
 import { markRow } from './mark-row.js';
 import { type Marker, markerRow } from './marker-row.js';
 import { shortKeyName } from './name-spans.js';
+import { describeForRow } from './row-words.js';
 
 /** @param hints from long to short. The first that fits is shown. */
 export function headingRow(name: string, notes: Row, columns: number, hints: readonly Row[] = []): Row {
@@ -97,3 +98,62 @@ export const drawPodChanges = (
     drawnChanges.set(entry, { shape, row });
     return row;
   });
+
+/** The newest of the entries that say the same. */
+interface Repeats {
+  readonly entry: LogEntry | Marker;
+  count: number;
+  /** True if they are about several pods, whose names differ only after the last dash. */
+  isOfSiblings: boolean;
+}
+
+const maskPodSuffix = (key: ByteString): ByteString => key.replace(/-[^/-]+$/u, '-*');
+
+/** Each turn of a crash loop has a new count. */
+const restartCount = /^restarts .*/gmu;
+
+/** Pods share a line only for trouble, because a rollout is read pod by pod. Undefined for a change that is never folded. */
+function identifyRepeat(change: LoggedChange, isSummary: boolean): string | undefined {
+  if (isSummary && change.isReplayed === true && change.type !== 'updated' && change.key.includes('/pods/')) {
+    return `${change.type} ${maskPodSuffix(change.key)}`;
+  }
+  const words = change.type === 'updated' ? describeForRow(change) : undefined;
+  if (words === undefined) {
+    return undefined;
+  }
+  const isFailing = change.key.includes('/pods/') && words.ratings?.includes('critical') === true;
+  const text = words.parts.join('\n').replace(restartCount, 'restarts');
+  return `${isFailing ? maskPodSuffix(change.key) : change.key}\n${words.writer}\n${text}`;
+}
+
+/**
+ * Returns the newest `count` lines, oldest first. A line counts its repeats back to the first line, so that no more
+ * changes are described than are shown. Nothing is folded across a gap or a marker.
+ * @param isSummary true to fold also the pods of a workload that were created or deleted in the past
+ */
+function foldRepeats(
+  entries: readonly (LogEntry | Marker)[],
+  count: number,
+  isSummary: boolean,
+): readonly Repeats[] {
+  const lines: Repeats[] = [];
+  const known = new Map<string | undefined, Repeats & { readonly entry: LoggedChange }>();
+  for (const entry of entries.toReversed()) {
+    const id = entry.kind === 'change' ? identifyRepeat(entry, isSummary) : undefined;
+    const newer = id === undefined ? undefined : known.get(id);
+    if (newer !== undefined && entry.kind === 'change') {
+      newer.count += 1;
+      newer.isOfSiblings ||= entry.key !== newer.entry.key;
+    } else if (lines.length >= count) {
+      break;
+    } else if (entry.kind === 'change') {
+      const line = { entry, count: 1, isOfSiblings: false };
+      known.set(id, line);
+      lines.push(line);
+    } else {
+      known.clear();
+      lines.push({ entry, count: 1, isOfSiblings: false });
+    }
+  }
+  return lines.reverse();
+}

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { describeStep } from '../../../../source/keyspace/history/describe-step.js';
 import { editsMax, findLineEdits, linesMax } from '../../../../source/keyspace/history/line-edits.js';
 import { describeDiff, diffLines, diffValues } from '../../../../source/keyspace/history/value-diff.js';
+import { describeStep } from '../../../../source/keyspace/values/describe-revision.js';
 import { randomFrom } from '../../../support/etcd/fake-range.js';
 import { entry, field, int, stored } from '../../../support/kubernetes/wire-writer.js';
 import { testSeed } from '../../../support/seeded-random.js';

@@ -1,8 +1,9 @@
 /** Derives the settings that etcd-manager gives etcd from the manager's own files, so also while etcd is down. */
 
 import { filterAsync } from '../../../../base/collections.js';
-import type { HostFiles } from '../../../../host/host-files.js';
-import { listNames } from '../../../../host/host-files.js';
+import { isReadHung } from '../../../../host/disk-probe.js';
+import { expandPlace } from '../../../../host/expand-place.js';
+import { type HostFiles, listNames } from '../../../../host/host-files.js';
 import { type Settings, settingsFromVariables } from '../../../../host/settings.js';
 import type { HostEtcd, ManagerSettings } from '../../../distributions/installation.js';
 import { locateManagerKeys, nameManagerKey } from '../../../distributions/procedures/kops-join.js';
@@ -14,8 +15,7 @@ import { maskSettings } from '../shown-settings.js';
 import type { StaticPod } from '../static-pod.js';
 import { addMemberAliases } from './addresses.js';
 import { findClientAddress, findMainManager } from './managers.js';
-import type { ManagerNode } from './state.js';
-import { findVolume, type ManagerVolume } from './volume.js';
+import { decodeManagerState, type ManagerNode, type ManagerState } from './state.js';
 
 /** Container-Optimized OS has a read-only /srv, and older versions of kops use the last directory. */
 const clientDirectories = ['/srv/kubernetes', '/etc/srv/kubernetes', '/etc/kubernetes/pki'].map(
@@ -105,4 +105,43 @@ function derivePeerSettings({ path, token, nodes }: ManagerVolume, own: ManagerN
     ['peer-key-file', `${peers}/me.key`],
     ['peer-trusted-ca-file', `${peers}/ca.crt`],
   ]);
+}
+
+/** The names that etcd-manager's cloud providers give their mount points begin with these words. */
+const mountPrefixes = ['master', 'hcloud', 'scw', 'linode'];
+
+interface ManagerVolume extends ManagerState {
+  readonly path: string;
+}
+
+/**
+ * Finds the volume of the cluster with this client port. Undefined unless exactly one fits. etcd-manager mounts one
+ * volume for each etcd cluster, and no manifest says where.
+ */
+async function findVolume(host: HostFiles, port: number | undefined): Promise<ManagerVolume | undefined> {
+  const fitting: ManagerVolume[] = [];
+  const withoutState: ManagerVolume[] = [];
+  for (const path of await listVolumes(host)) {
+    if (await host.actualPath(`${path}/state`).then(isReadHung, () => false)) {
+      continue;
+    }
+    const state = await host.read(`${path}/state`).then(decodeManagerState, () => undefined);
+    if (state === undefined) {
+      withoutState.push(
+        ...(await listNames(host, `${path}/data`)).map((token) => ({ path, token, nodes: [] })),
+      );
+    } else if (state.nodes.some(({ clientUrls: [url = ''] }) => parseEndpointUrl(url)?.port === port)) {
+      fitting.push({ path, ...state });
+    }
+  }
+  const found = fitting.length > 0 ? fitting : withoutState;
+  return found.length === 1 ? found[0] : undefined;
+}
+
+/** Other mounts are not touched, because a network file system may hang. */
+async function listVolumes(host: HostFiles): Promise<readonly string[]> {
+  const places = ['/mnt', '/mnt/disks'].flatMap((parent) =>
+    mountPrefixes.map((prefix) => `${parent}/${prefix}-*`),
+  );
+  return (await Promise.all(places.map((place) => expandPlace(host, place)))).flat();
 }

@@ -1,12 +1,14 @@
 import type { HostFiles } from '../../../../host/host-files.js';
 import { parking } from '../../../../host/manifests/directory.js';
+import { isLoopbackUrl } from '../../../../host/network/address-syntax.js';
+import type { Settings } from '../../../../host/settings.js';
 import { directoryOf } from '../../../../host/shell-words.js';
 import type { Installation } from '../../../distributions/installation.js';
 import { usualEtcdManifest } from '../../../distributions/kinds/static-pod.js';
 import { ConnectionError } from '../../connection-error.js';
 import type { Candidate, ClientPair, DiscoveryPlace } from '../candidate.js';
 import { clientRenewal, createCandidate, createPair } from '../etcd-server.js';
-import { isExternalEtcd } from '../external-etcd.js';
+import { ignoreUnreadable } from '../optional-files.js';
 import { findParked } from '../parked-manifest.js';
 import { withConfigurationFile } from '../settings-file.js';
 import { findStaticPod, type StaticPod } from '../static-pod.js';
@@ -83,4 +85,19 @@ function listClientsNextTo(
     { ...ofProbe, renewal: clientRenewal(installation, `etcd-${ofProbe.name}`) },
     { ...ofApiServer, renewal: clientRenewal(installation, ofApiServer.name) },
   ];
+}
+
+/**
+ * Distinguishes kubeadm's external etcd from its stacked etcd. The manifests of both look the same.
+ * kubeadm points the API server of a stacked master to the loopback address, or to `--advertise-client-urls` if that
+ * was overridden.
+ */
+async function isExternalEtcd(host: HostFiles, etcd: Settings): Promise<boolean> {
+  const apiServer = await ignoreUnreadable(findStaticPod(host, 'kube-apiserver', 'kubeadm'));
+  const servers = apiServer?.settings.get('etcd-servers');
+  if (servers === undefined) {
+    // The manifest of a master may have been moved away to stop the control plane.
+    return !(await host.exists('/etc/kubernetes/controller-manager.conf'));
+  }
+  return !servers.split(',').some(isLoopbackUrl) && servers !== etcd.get('advertise-client-urls');
 }

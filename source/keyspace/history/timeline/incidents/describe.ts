@@ -6,8 +6,8 @@ import { boundRevisions } from '../time-bounds.js';
 import type { IncidentMark, MarkFacts, Timeline } from '../timeline.js';
 import { definitionResource, findContainer } from './containers.js';
 import type { Deletion, Incident } from './incident.js';
-import { findBuiltInKind } from './object-relations.js';
 import { selectIncidents, sortDeletions } from './rank.js';
+import { findBuiltInKind } from './read-deletions.js';
 
 type IncidentsView = Pick<Timeline, 'clock' | 'holes' | 'endMs'>;
 

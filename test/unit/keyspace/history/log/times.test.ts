@@ -4,8 +4,11 @@ import type { EtcdClient } from '../../../../../source/etcd/client/api.js';
 import { dateRevisions } from '../../../../../source/keyspace/history/log/date-revisions.js';
 import { findInLog } from '../../../../../source/keyspace/history/log/find-in-log.js';
 import { findExtent } from '../../../../../source/keyspace/history/log/history-extent.js';
-import { LeaseRenewals } from '../../../../../source/keyspace/history/log/lease-renewals.js';
-import { type LogTicks, sampleMarks } from '../../../../../source/keyspace/history/log/log-clock.js';
+import {
+  LeaseRenewals,
+  type LogTicks,
+  sampleMarks,
+} from '../../../../../source/keyspace/history/log/log-clock.js';
 import { Past } from '../../../../../source/keyspace/history/log/past.js';
 import { readWriteTime } from '../../../../../source/keyspace/history/log/write-time.js';
 import { revisionBetween } from '../../../../../source/keyspace/history/revision-clock.js';

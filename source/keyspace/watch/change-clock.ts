@@ -1,12 +1,12 @@
-import type { ByteString } from '../../../base/bytes/byte-string.js';
-import { likelyRegistryKey } from '../../../kubernetes/codec/registry-key.js';
-import type { LoggedChange } from '../../watch/log-entry.js';
-import { readWriteTime } from '../log/write-time.js';
-import { parseRenewTime } from '../moment-clocks.js';
-import type { RevisionClock, RevisionSample } from '../revision-clock.js';
-import type { ChangeReader } from '../timeline/change-reader.js';
-import { countLeading } from '../timeline/time-bounds.js';
-import type { RevisionRange } from '../timeline/timeline.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { likelyRegistryKey } from '../../kubernetes/codec/registry-key.js';
+import { readWriteTime } from '../history/log/write-time.js';
+import { parseRenewTime } from '../history/moment-clocks.js';
+import type { RevisionClock, RevisionSample } from '../history/revision-clock.js';
+import type { ChangeReader } from '../history/timeline/change-reader.js';
+import { countLeading } from '../history/timeline/time-bounds.js';
+import type { RevisionRange } from '../history/timeline/timeline.js';
+import type { LoggedChange } from './log-entry.js';
 
 type DatedChange = Pick<LoggedChange, 'key' | 'revision' | 'type' | 'before' | 'after'>;
 
