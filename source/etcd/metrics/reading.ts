@@ -6,7 +6,7 @@ import { createSeriesParser, parseValue, type Series } from './parse-series.js';
  * One reading of a member's metrics, as they stood on the page: counters since the start of the process. A field
  * is undefined when the server does not have that metric.
  */
-export interface MetricsReading {
+export interface MetricsReading extends Omit<SingleValues, 'keys'> {
   /** Wall time in milliseconds. */
   readonly atMs: number;
   /** The member that the page is about. Undefined when it does not say so. */
@@ -20,37 +20,18 @@ export interface MetricsReading {
   readonly peers: readonly PeerReading[];
   /** Bytes of the link heartbeats of all peers. They have no sender. */
   readonly linkHeartbeatBytes?: number | undefined;
-  readonly slowApplies: number | undefined;
-  readonly slowReadIndexes: number | undefined;
-  readonly lateHeartbeats: number | undefined;
-  readonly failedProposals: number | undefined;
-  readonly leaderChanges: number | undefined;
-  readonly defragmentations: number | undefined;
-  readonly pendingProposals: number | undefined;
-  readonly slowWatchers: number | undefined;
   readonly keys?: number | undefined;
-  readonly residentBytes: number | undefined;
   /** The CPU time of the member since its start. */
   readonly cpuSeconds: number | undefined;
-  readonly openFiles: number | undefined;
-  readonly openFilesMax: number | undefined;
   /** In bytes, negative without a quota. */
   readonly quota: number | undefined;
-  readonly dbSize: number | undefined;
-  readonly dbSizeInUse: number | undefined;
   /** By gRPC method, such as `Range`. Methods that were never called are left out. */
   readonly calls: ReadonlyMap<string, CallCounts> | undefined;
-  readonly clientSentBytes: number | undefined;
-  readonly clientReceivedBytes: number | undefined;
   /** The sums over all peers. */
   readonly peerSentBytes: number | undefined;
   readonly peerReceivedBytes: number | undefined;
-  readonly watchers: number | undefined;
-  readonly watchStreams: number | undefined;
-  readonly grantedLeases: number | undefined;
   /** Includes the leases that have expired. */
   readonly revokedLeases: number | undefined;
-  readonly compactRevision: number | undefined;
 }
 
 export interface CallCounts {
@@ -99,6 +80,8 @@ const values = {
   revokedLeases: 'etcd_debugging_lease_revoked_total',
   compactRevision: 'etcd_debugging_mvcc_compact_revision',
 } as const;
+
+type SingleValues = Readonly<Record<keyof typeof values, number | undefined>>;
 
 const serverId = 'etcd_server_id';
 const startTime = 'process_start_time_seconds';
@@ -151,7 +134,7 @@ export function readMetricsPage(page: string, atMs: number): MetricsReading | un
     calls: readCalls(byName),
     peerSentBytes: sumValues(byName.get(sentBytes)),
     peerReceivedBytes: sumValues(byName.get(receivedBytes)),
-    ...(Object.fromEntries(singles) as Record<keyof typeof values, number | undefined>),
+    ...(Object.fromEntries(singles) as SingleValues),
   };
 }
 

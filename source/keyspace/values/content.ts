@@ -1,3 +1,4 @@
+import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import {
   buildDocument,
@@ -10,14 +11,8 @@ import {
   type ValueNature,
 } from './document.js';
 
-export interface StoredValue {
-  readonly value: Uint8Array;
-  readonly createRevision: number;
-  readonly modRevision: number;
-  readonly version: number;
-  /** 0 if the key has no lease. */
-  readonly lease: bigint;
-}
+/** `lease` is 0 if the key has none. */
+export type StoredValue = Readonly<Omit<KeyValue, 'key'>>;
 
 export interface PresentContent {
   readonly kind: 'present';

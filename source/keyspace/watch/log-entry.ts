@@ -1,3 +1,4 @@
+import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import type { Rating } from '../../kubernetes/objects/facets.js';
@@ -7,14 +8,8 @@ export const headBytes = 256;
 /** Larger values are not kept whole, because a few of them would leave no room for others. */
 export const wholeBytesMax = 32_768;
 
-/** The facts that etcd stores next to a key's value. */
-export interface KeyFacts {
-  readonly createRevision: number;
-  readonly modRevision: number;
-  readonly version: number;
-  /** 0n if the key has no lease. */
-  readonly lease: bigint;
-}
+/** The facts that etcd stores next to a key's value. `lease` is 0n if the key has none. */
+export type KeyFacts = Readonly<Omit<KeyValue, 'key' | 'value'>>;
 
 export interface ChangeWords {
   /** At least one part, such as `status Pending→Running` or `node none→n2`. */

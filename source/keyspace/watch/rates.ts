@@ -94,7 +94,7 @@ export interface RateRow {
   readonly history: readonly number[];
 }
 
-export interface RateTable {
+export interface RateTable extends Pick<RateRow, 'eventsPerSecond' | 'bytesPerSecond'> {
   readonly rows: readonly RateRow[];
   /** The number of names, including names without a row. */
   readonly names: number;
@@ -102,8 +102,6 @@ export interface RateTable {
   readonly isApproximate?: boolean;
   /** The seconds that were measured; fewer than requested at the beginning. */
   readonly seconds: number;
-  readonly eventsPerSecond: number;
-  readonly bytesPerSecond: number;
 }
 
 /** The parts of a change that are counted. */
