@@ -41,10 +41,7 @@ export async function writeObject(requester: Requester, key: string, upload: Upl
   }
 }
 
-const withChecksum = (
-  body: Uint8Array,
-  headers: Request['headers'] = {},
-): Pick<Request, 'body' | 'headers'> => ({
+const withChecksum = (body: Uint8Array, headers: Request['headers'] = {}) => ({
   body,
   headers: { ...headers, 'Content-MD5': createHash('md5').update(body).digest('base64') },
 });

@@ -137,7 +137,6 @@ export async function readDataDirectory(host: HostFiles, path: string): Promise<
 
 /** A data directory on this host from before the cluster was re-initialized or rolled back. */
 export interface OlderData {
-  /** The data directory. */
   readonly path: string;
   readonly revision: number;
   /** Wall time in milliseconds. */

@@ -1,11 +1,11 @@
+import { type K0s } from '../procedures/k0s.js';
 import type { Distribution } from '../distribution.js';
-import type { Installation } from '../installation.js';
 import { describeK0sJoin, describeK0sRecovery, usualK0sUnit } from '../procedures/k0s.js';
 import { toWord } from '../procedures/script.js';
 import { superviseProgram } from '../supervisors/program.js';
 import { observeUnit } from '../supervisors/unit.js';
 
-export function defineK0s(installation: Extract<Installation, { readonly kind: 'k0s' }>): Distribution {
+export function defineK0s(installation: K0s): Distribution {
   const { unit = usualK0sUnit, unitFlags } = installation;
   const pki = `${new Map(unitFlags).get('data-dir') ?? '/var/lib/k0s'}/pki`;
   return {

@@ -1,21 +1,18 @@
 import type { Distribution } from '../distribution.js';
-import type { Installation } from '../installation.js';
 import {
   describeRancherJoin,
   describeRancherRecovery,
   endRke2Containers,
-  formatRancherRenewal,
-} from '../procedures/rancher.js';
+  formatRancherRenewal, type RancherInstallation } from '../procedures/rancher.js';
 import { toWord } from '../procedures/script.js';
 import { superviseProgram } from '../supervisors/program.js';
 import { observePod } from '../supervisors/static-pod.js';
 import { observeUnit } from '../supervisors/unit.js';
 
-type Rancher = Extract<Installation, { readonly kind: 'k3s' | 'rke2' }>;
 
 export const usualRancherUnits = { k3s: 'k3s', rke2: 'rke2-server' };
 
-function defineRancher(installation: Rancher) {
+function defineRancher(installation: RancherInstallation) {
   const { kind, dataDirectory: data = `/var/lib/rancher/${kind}`, server } = installation;
   const unit = server?.unit ?? usualRancherUnits[kind];
   const shared = {
@@ -43,7 +40,7 @@ function defineRancher(installation: Rancher) {
   return { shared, data, unit };
 }
 
-export function defineK3s(installation: Rancher): Distribution {
+export function defineK3s(installation: RancherInstallation): Distribution {
   const { shared, data, unit } = defineRancher(installation);
   return {
     ...shared,
@@ -53,7 +50,7 @@ export function defineK3s(installation: Rancher): Distribution {
   };
 }
 
-export function defineRke2(installation: Rancher): Distribution {
+export function defineRke2(installation: RancherInstallation): Distribution {
   const { shared, data, unit } = defineRancher(installation);
   const crictl = [`${data}/bin/crictl`, '-c', `${data}/agent/etc/crictl.yaml`];
   const kubelet = { unit, childLog: `${data}/agent/logs/kubelet.log` };

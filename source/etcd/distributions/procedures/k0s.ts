@@ -25,7 +25,7 @@ import {
 } from './script.js';
 import { markRestored, nameRestore, prepareSource, requireSnapshot, restoreDirectory } from './source.js';
 
-type K0s = Extract<Installation, { readonly kind: 'k0s' }>;
+export type K0s = Extract<Installation, { readonly kind: 'k0s' }>;
 
 export const usualK0sUnit = 'k0scontroller';
 

@@ -28,7 +28,7 @@ import {
 } from './script.js';
 import { markRestored, nameRestore, prepareSource, requireSnapshot, restoreDirectory } from './source.js';
 
-type RancherInstallation = Extract<Installation, { readonly kind: 'k3s' | 'rke2' }>;
+export type RancherInstallation = Extract<Installation, { readonly kind: 'k3s' | 'rke2' }>;
 
 interface Rancher extends RancherServer {
   readonly kind: 'k3s' | 'rke2';

@@ -20,10 +20,7 @@ export const matchProgram = (program: string): readonly string[] => [
 /** Spares any other etcd on this host. Exits with code 1 if no etcd has this `--data-dir`. */
 function endMemberCommand(dataDirectory: string): HostCommand {
   const literal = dataDirectory.replaceAll(/[$()*+.?[\\^{|]/gu, String.raw`\$&`);
-  return {
-    program: 'host',
-    words: ['pkill', ...inHostNetwork, '-f', String.raw`^\S*etcd .*--data-dir=${literal}( |$)`],
-  };
+  return hostCommand('pkill', ...inHostNetwork, '-f', String.raw`^\S*etcd .*--data-dir=${literal}( |$)`);
 }
 
 /** Exits with code 1 if the program does not run. */
@@ -34,10 +31,7 @@ export function endProgramCommand(program: string): HostCommand {
 }
 
 /** The kubelet keeps its back-off in memory. Its restart leaves running containers alone. */
-export const restartKubeletCommand: HostCommand = {
-  program: 'host',
-  words: ['systemctl', 'restart', 'kubelet'],
-};
+export const restartKubeletCommand: HostCommand = hostCommand('systemctl', 'restart', 'kubelet');
 
 export const controlPlane = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 
