@@ -5,7 +5,7 @@ import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { message, type Text } from '../../messages/message.js';
 import type { Freshness } from './log/backup-values.js';
-import type { ExpiringKeys } from './log/expiring.js';
+import type { ExpiringKeys } from './log/logged-past.js';
 import type { LogFindings, ValueSource } from './log/value-sources.js';
 import { repeatAtMoment, repeatSearch } from './repeat-search.js';
 import type { FoundDeletion } from './search-result.js';

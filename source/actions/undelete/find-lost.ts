@@ -8,19 +8,10 @@ import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
 import { message, type Text } from '../../messages/message.js';
 import { createKeysCommand, onExamined } from '../../messages/typed-command.js';
 import { compareMoments } from './deletions.js';
-import { findLastDeletion } from './last-deletion.js';
-import {
-  createEmptyKeys,
-  type KeyAt,
-  KeysAtRevision,
-  type PastKeys,
-  readRanges,
-  readStoredKeys,
-  type StoredKey,
-} from './past-keys.js';
+import { findLastDeletion, describeReplayCost, replayDeletions } from './replay-deletions.js';
+import { createEmptyKeys, type KeyAt, KeysAtRevision, type PastKeys, readRanges, readStoredKeys, type StoredKey } from './past-keys.js';
 import type { UndeletePorts } from './ports.js';
-import { describeReplayCost, replayDeletions } from './replay-deletions.js';
-import { findTerminating, isMarkedObject } from './terminating.js';
+import { findTerminating, isMarkedObject } from './present-objects.js';
 
 export type LostScope =
   | { readonly kind: 'key'; readonly key: ByteString }

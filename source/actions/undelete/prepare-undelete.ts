@@ -14,7 +14,7 @@ import type { StoredKey } from './past-keys.js';
 import { repeatAtMoment } from './repeat-search.js';
 import { chooseKeys, type RestoreOptions } from './restore-objects.js';
 import type { FoundDeletion } from './search-result.js';
-import { isMarkedObject } from './terminating.js';
+import { isMarkedObject } from './present-objects.js';
 
 type KeyWritingPorts = ObservePorts & { readonly openKeyring?: OpenKeyring | undefined };
 

@@ -1,6 +1,6 @@
 /** Reads what deleted objects refer to, as far as it exists now. */
 
-import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import { type ByteString, prefixEnd, rangeEnd, rangeStart, fromBytes } from '../../base/bytes/byte-string.js';
 import { isBeingDeleted } from '../../kubernetes/codec/deletion.js';
 import { describeValue, type KubeObject } from '../../kubernetes/codec/describe.js';
 import { selectFields } from '../../kubernetes/codec/field-selection.js';
@@ -14,6 +14,7 @@ import { isStableVersion } from '../../kubernetes/objects/versions/lifetime.js';
 import { readRelease } from '../../kubernetes/objects/versions/release.js';
 import { readStoredKeys, type StoredKey } from './past-keys.js';
 import type { UndeletePorts } from './ports.js';
+import { isRegistryKey } from '../../kubernetes/codec/registry-key.js';
 
 /** By key. An object that is still there does not count as present, because it goes with its namespace. */
 type DeletedObjects = ReadonlyMap<ByteString, KubeObject>;
@@ -151,4 +152,29 @@ async function readAddresses(
     addresses: new Set(trees.flatMap(listAddresses)),
     nodePorts: new Set(ports.filter((port): port is number => typeof port === 'number' && port !== 0)),
   };
+}
+
+export const namespaceKey = (root: ByteString, namespace: string): ByteString =>
+  `${root}namespaces/${fromBytes(Buffer.from(namespace))}`;
+
+export function isMarkedForDeletion(value: Uint8Array): boolean {
+  const described = describeValue(value);
+  return described.kind === 'object' && isBeingDeleted(described.tree);
+}
+
+/** An object that was marked for deletion is deleted again as soon as it is back. */
+export const isMarkedObject = ({ key, content }: StoredKey): boolean =>
+  isRegistryKey(key, content) && isMarkedForDeletion(content);
+
+/** Returns the given namespaces that are Terminating now. Kubernetes deletes all in them, and creates nothing there. */
+export async function findTerminating(
+  root: ByteString,
+  namespaces: readonly string[],
+  ports: UndeletePorts,
+): Promise<readonly string[]> {
+  const names = new Map(namespaces.map((name) => [namespaceKey(root, name), name]));
+  const found = await readNow(names.keys(), ports);
+  return found
+    .filter(({ content }) => isMarkedForDeletion(content))
+    .flatMap(({ key }) => names.get(key) ?? []);
 }

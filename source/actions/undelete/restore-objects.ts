@@ -11,14 +11,7 @@ import { yamlText } from '../../kubernetes/codec/print-yaml.js';
 import { isInternalDirectory } from '../../kubernetes/codec/registry-children.js';
 import { isRegistryKey, registryKey } from '../../kubernetes/codec/registry-key.js';
 import { type KubeTree, textAt } from '../../kubernetes/codec/tree.js';
-import {
-  type ApplyForm,
-  creationRank,
-  isDeletedWithClaim,
-  isOfOtherClaim,
-  type PresentObjects,
-  toApplyForm,
-} from '../../kubernetes/objects/apply-form.js';
+import { type ApplyForm, creationRank, isDeletedWithClaim, isOfOtherClaim, type PresentObjects, toApplyForm } from '../../kubernetes/objects/apply-form.js';
 import { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import { findHelmFields } from '../../kubernetes/objects/helm-uninstall.js';
@@ -29,8 +22,7 @@ import type { Text } from '../../messages/message.js';
 import type { FoundKeys, RecreatedKey } from './find-lost.js';
 import type { StoredKey } from './past-keys.js';
 import type { UndeletePorts } from './ports.js';
-import { readPresentObjects } from './present-objects.js';
-import { findTerminating } from './terminating.js';
+import { readPresentObjects, findTerminating } from './present-objects.js';
 
 export interface RestoredObject extends Pick<ApplyForm, 'freeingCommand'> {
   readonly key: ByteString;

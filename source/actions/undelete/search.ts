@@ -11,8 +11,7 @@ import { BeyondReachError } from '../../keyspace/history/log/past-errors.js';
 import { message } from '../../messages/message.js';
 import { isHistoryCut } from './describe-sources.js';
 import { type FoundKeys, findLostKeys, refuseCompacted } from './find-lost.js';
-import { findExpiring } from './log/expiring.js';
-import { LoggedPast } from './log/logged-past.js';
+import { findExpiring, LoggedPast } from './log/logged-past.js';
 import { completeValues } from './log/value-sources.js';
 import { chooseIncident } from './lost-incidents.js';
 import { describePending, explainExisting } from './pending-deletions.js';
@@ -20,7 +19,7 @@ import { addRelated } from './related-objects.js';
 import { restoreObjects } from './restore-objects.js';
 import type { DeletionSearch, FoundDeletion, SearchPorts, SearchResult } from './search-result.js';
 import { resolveTarget, type UndeleteTarget } from './target.js';
-import { isMarkedObject } from './terminating.js';
+import { isMarkedObject } from './present-objects.js';
 
 /** The keys of one search, before they are turned into objects. */
 type Searched = Pick<FoundDeletion, 'log' | 'noLog'> & { readonly found: FoundKeys };

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { markName } from '../../actions/copy/copy-mark.js';
-import { listExpiring } from '../../actions/copy/describe-expiry.js';
+import { listExpiring } from '../../actions/copy/target-leases.js';
 import { describeCopyResult, describeLostLeases } from '../../actions/copy/describe-result.js';
 import { describeKeptKeys } from '../../actions/copy/kept-keys.js';
 import type { CopyDifference, CopyResult } from '../../actions/copy/key-copy.js';

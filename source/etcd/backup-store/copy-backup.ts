@@ -15,7 +15,7 @@ import { ArchiveError, EncryptedError } from '../snapshots/errors.js';
 import { unpackPrivately } from '../snapshots/unpack.js';
 import { readPadded } from '../snapshots/unpacker.js';
 import { downloadObject } from './download.js';
-import { findStoredBackup } from './find-stored.js';
+import { findStoredBackup } from './list-backups.js';
 import { type CopyPorts, describeWait, type LocalBackup, type OnFetchProgress } from './local-backup.js';
 
 interface Source {

@@ -1,6 +1,6 @@
-/** Recognizes the backups in a bucket by their names. It reads no object. */
+/** Recognizes the backups in a bucket by their names, not by their content. */
 
-import type { Bucket, ListedObject, ListOptions } from '../s3/bucket.js';
+import type { Bucket, ListedObject, ListOptions, StoredObject } from '../s3/bucket.js';
 import { formatS3Url, toDirectoryPrefix } from '../s3/location.js';
 import { isDraftName, parseBackupName, rancherName, usualName } from '../snapshots/backup-name.js';
 import { listChains } from '../snapshots/gardener/list-chains.js';
@@ -8,6 +8,7 @@ import { isLayoutName, parsePartName, splitPath } from '../snapshots/gardener/pa
 import { createBucketStore, listParts } from '../snapshots/gardener/stores.js';
 import { managerFile } from '../snapshots/list-snapshots.js';
 import type { ListedSnapshot } from '../snapshots/listed-file.js';
+import { S3Error } from '../s3/s3-error.js';
 
 export interface StoredBackup {
   readonly url: string;
@@ -87,4 +88,33 @@ export async function listStoredDirectory(
       .filter((each) => chains.length === 0 || !isLayoutName(each.slice(prefix.length, -1)))
       .map((each) => formatS3Url({ bucket: bucket.name, key: each })),
   };
+}
+
+/**
+ * Finds the object that a key names. A directory of one of etcd-manager's backups names its snapshot.
+ * @returns undefined for other directories, and if there is no such object
+ * @throws S3Error
+ */
+export async function findStoredBackup(bucket: Bucket, key: string): Promise<StoredBackup | undefined> {
+  const directory = toDirectoryPrefix(key);
+  const object =
+    (directory === key ? undefined : await statUnlessDirectory(bucket, key)) ??
+    (/Z-\d+\/$/u.test(directory) ? await bucket.stat(directory + managerFile) : undefined);
+  return object && describeStored(bucket.name, object);
+}
+
+/** A policy for `PREFIX/*` refuses any request about the object `PREFIX`. */
+async function statUnlessDirectory(bucket: Bucket, key: string): Promise<StoredObject | undefined> {
+  try {
+    return await bucket.stat(key);
+  } catch (error) {
+    const isRefused = error instanceof S3Error && error.status === 403;
+    const below = isRefused
+      ? await bucket.list(`${key}/`, { isRecursive: false }).catch(() => undefined)
+      : undefined;
+    if (below === undefined || below.objects.length + below.prefixes.length === 0) {
+      throw error;
+    }
+    return undefined;
+  }
 }

@@ -1,8 +1,7 @@
 import { openHost } from '../../host/host-files.js';
-import type { Bucket } from '../s3/bucket.js';
+import type { Bucket, BucketOptions } from '../s3/bucket.js';
 import { parseS3Url } from '../s3/location.js';
 import { openBucket } from '../s3/open-bucket.js';
-import type { BucketOptions } from '../s3/store-settings.js';
 import { describeSecretSettings, findHostSettings } from './host-stores.js';
 
 /**

@@ -11,32 +11,17 @@ import { readCallerFlags, renderForCaller } from '../../messages/caller.js';
 import { message } from '../../messages/message.js';
 import { renderText } from '../../messages/render.js';
 import { onThisHost, withoutCluster } from '../../messages/typed-command.js';
-import type { HostEtcd } from '../distributions/installation.js';
+import type { HostEtcd, HostSqlStore } from '../distributions/installation.js';
 import { supervisorOf } from '../distributions/registry.js';
-import type { HostSqlStore } from '../distributions/sql-store.js';
 import { observeUnit } from '../distributions/supervisors/unit.js';
 import { ConnectionError } from './connection-error.js';
 import { findContext, type SavedContexts, toConnectionDefaults } from './contexts/saved-context.js';
 import { findRegistryPlaces, type RegistryPlaces } from './discovery/api-server.js';
-import {
-  type Attempt,
-  type Discovery,
-  discover,
-  type FoundEtcd,
-  findMember,
-  formatFlags,
-} from './discovery/discover.js';
+import { type Attempt, type Discovery, discover, type FoundEtcd, findMember, formatFlags } from './discovery/discover.js';
 import type { CertificateFiles } from './discovery/disk-certificates.js';
 import { resolveMemberNames } from './discovery/places/api-server.js';
 import type { InstanceSearch } from './discovery/running/search.js';
-import {
-  type ConnectionDefaults,
-  type ConnectionFlagName,
-  type Environment,
-  findSetting,
-  type GivenFlags,
-  ofCluster,
-} from './flags.js';
+import { type ConnectionDefaults, type ConnectionFlagName, type Environment, findSetting, type GivenFlags, ofCluster } from './flags.js';
 import { hasGivenEndpoints } from './parse-connection.js';
 
 /** The protocol of the server on 127.0.0.1:2379, if there is one. */

@@ -5,19 +5,14 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { SettingForm, SettingPlace } from '../../host/setting-place.js';
 import { message } from '../../messages/message.js';
 import { comment, fileLine, type Script, type ScriptLine } from '../../messages/script.js';
-import { formatSetting } from '../../messages/setting-text.js';
+import { formatSetting, findKey } from '../../messages/setting-text.js';
 import { hostCommand, onOtherHost } from '../../messages/typed-command.js';
-import {
-  formatEtcdCommand,
-  listHiddenSettings,
-  listSettings,
-  placeholder,
-  type Setting,
-} from './etcd-settings.js';
+import { formatEtcdCommand, listHiddenSettings, listSettings, placeholder, type Setting } from './etcd-settings.js';
 import type { HostEtcd, Installation } from './installation.js';
 import { chain, type NewHost, onHostOf, toWord } from './procedures/script.js';
 import { distributionOf, supervisorOf } from './registry.js';
-import { formatConfigFile, formatVariables } from './setting-forms.js';
+import { takesList } from '../../../node-core/shared/config-keys.js';
+import { shellWord } from '../../../node-core/shared/shell-word.js';
 
 /**
  * True when the tool that installs etcd also adds the member to the cluster when a host joins. Nobody else
@@ -158,4 +153,35 @@ function describeSettings(like: HostEtcd | undefined, settings: readonly Setting
       ? []
       : [comment(message`Then enable the unit, and start it: ${hostCommand('systemctl', 'start', unit)}`)]),
   ];
+}
+
+/** Writes the lines of an environment file, which systemd and a shell read alike. */
+export const formatVariables = (settings: readonly Setting[]): readonly string[] =>
+  settings.map(([flag, value]) => {
+    const text = safeText(value);
+    // systemd does not understand the shell's way to put a single quote between single quotes.
+    const word = text.includes("'") ? `"${text.replaceAll(/["$`\\]/gu, '\\$&')}"` : shellWord(text);
+    return formatSetting('variable', flag, word);
+  });
+
+/** Writes the lines of etcd's configuration file. With such a file, etcd ignores flags and variables. */
+function formatConfigFile(settings: readonly Setting[]): readonly string[] {
+  return [...Map.groupBy(settings, ([flag]) => findKey(flag).section)].flatMap(([section, inner]) => {
+    const lines = inner.map(
+      ([flag, value]) => `${findKey(flag).key}: ${formatYamlValue(flag, safeText(value))}`,
+    );
+    return section === '' ? lines : [`${section}:`, ...lines.map((line) => `  ${line}`)];
+  });
+}
+
+/** etcd refuses a value of the wrong type, such as a quoted number, or a number for a text. */
+function formatYamlValue(flag: string, value: string): string {
+  const quote = (text: string) => `'${text.replaceAll("'", "''")}'`;
+  if (takesList(flag)) {
+    return `[${value.split(',').map(quote).join(', ')}]`;
+  }
+  const isText = /^(?:name|auto-compaction-retention|.*-(?:dir|file))$/u.test(flag);
+  const isNumberOrSwitch =
+    /^(?:[+-]?\d[\d_.]*(?:e[+-]?\d+)?|0x[\da-f]+|true|false|yes|no|on|off|y|n)$/iu.test(value);
+  return isNumberOrSwitch && !isText ? value : quote(value);
 }

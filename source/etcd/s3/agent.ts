@@ -5,7 +5,7 @@ import { createSecureContext } from 'node:tls';
 import { readSystemAuthorities } from '../../base/files/system-authorities.js';
 import { lookupInChild } from '../../base/lookup-in-child.js';
 import { S3Error } from './s3-error.js';
-import type { BucketOptions, StoreSettings } from './store-settings.js';
+import type { BucketOptions, StoreSettings } from './bucket.js';
 
 type Environment = BucketOptions['environment'];
 

@@ -3,7 +3,7 @@
 import { safeText } from '../../base/text/safe-text.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { withoutCluster } from '../../messages/typed-command.js';
-import type { SettingNames } from './store-settings.js';
+import type { SettingNames } from './bucket.js';
 
 export interface Failure {
   /** Undefined if no whole response came. */

@@ -1,16 +1,15 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import type { Bucket, StoredObject } from './bucket.js';
+import type { Bucket, StoredObject, LifecycleRule, BucketOptions } from './bucket.js';
 import { findCredentials } from './credentials.js';
-import { parseLifecycle } from './lifecycle.js';
 import { listObjects, listUploads } from './list-pages.js';
 import { readProfile } from './profile.js';
 import { readObject } from './read-object.js';
-import { type Request, Requester } from './requester.js';
+import { type Request, Requester, type DocumentResponse } from './requester.js';
 import { S3Error } from './s3-error.js';
-import type { BucketOptions } from './store-settings.js';
 import { findTarget } from './target.js';
 import { createAbortRequest, writeObject } from './write-object.js';
 import { findAll, findChild, textOf } from './xml.js';
+import type { XmlElement } from '@rgrove/parse-xml';
 
 /** Reads the settings and finds the credentials. It makes no request yet. @throws S3Error */
 export async function openBucket(name: string, options: BucketOptions): Promise<Bucket> {
@@ -106,4 +105,41 @@ function toStoredObject(key: string, headers: IncomingHttpHeaders): StoredObject
     etag: headers.etag ?? '',
     metadata: Object.fromEntries(metadata),
   };
+}
+
+function parseLifecycle({ document, headers }: DocumentResponse): readonly LifecycleRule[] {
+  const sparesSmall = headers['x-amz-transition-default-minimum-object-size'] === 'all_storage_classes_128K';
+  return findAll(document, 'Rule').map((rule) => parseRule(rule, sparesSmall));
+}
+
+function parseRule(rule: XmlElement, sparesSmall: boolean): LifecycleRule {
+  const filter = findChild(rule, 'Filter');
+  // Several conditions stand in `And`, and old rules have their prefix outside of a filter.
+  const conditions = findChild(filter, 'And') ?? filter;
+  const expiration = findChild(rule, 'Expiration');
+  const days = readNumber(expiration, 'Days');
+  const atMs = Date.parse(textOf(expiration, 'Date'));
+  const [above, below] = ['GreaterThan', 'LessThan'].map((name) =>
+    readNumber(conditions, `ObjectSize${name}`),
+  );
+  return {
+    id: textOf(rule, 'ID'),
+    isEnabled: textOf(rule, 'Status') === 'Enabled',
+    prefix: textOf(conditions, 'Prefix') || textOf(rule, 'Prefix'),
+    hasTagFilter: findAll(conditions, 'Tag').some((tag) => textOf(tag, 'Key') !== ''),
+    bytesAbove: above || undefined,
+    bytesBelow: below || undefined,
+    // A rule's own filter on the size replaces the bucket's default.
+    ...(sparesSmall && (above ?? below) === undefined && { transitionBytesMin: 128 * 1024 }),
+    expiration: days ? { days } : atMs > 0 ? { atMs } : undefined,
+    transitions: findAll(rule, 'Transition').map((each) => ({
+      days: readNumber(each, 'Days'),
+      storageClass: textOf(each, 'StorageClass'),
+    })),
+  };
+}
+
+function readNumber(parent: XmlElement | undefined, name: string): number | undefined {
+  const text = textOf(parent, name).trim();
+  return /^\d+$/u.test(text) ? Number(text) : undefined;
 }

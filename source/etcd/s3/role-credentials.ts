@@ -6,7 +6,7 @@ import { isTransient } from './failure.js';
 import { type HttpRequest, readText, sendHttp } from './http.js';
 import { S3Error } from './s3-error.js';
 import { readSettingsFile } from './settings-file.js';
-import type { BucketOptions, Credentials } from './store-settings.js';
+import type { BucketOptions, Credentials } from './bucket.js';
 import { formatAwsHost, parseEndpoint } from './target.js';
 import { findChild, parseDocument, textOf } from './xml.js';
 

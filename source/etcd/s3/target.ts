@@ -4,7 +4,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { Profile } from './profile.js';
 import { S3Error } from './s3-error.js';
 import { readSettingsFile } from './settings-file.js';
-import type { BucketOptions, SettingNames, StoreSettings } from './store-settings.js';
+import type { BucketOptions, SettingNames, StoreSettings } from './bucket.js';
 
 export interface Target {
   /** Undefined for AWS, whose host follows from the region. */

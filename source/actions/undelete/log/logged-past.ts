@@ -1,25 +1,17 @@
-import type { ChangesPage } from '../../../../node-core/offline/history/log-history.js';
+import type { ChangesPage, LoggedChange } from '../../../../node-core/offline/history/log-history.js';
 import type { RangeRequest } from '../../../../proto/generated/etcdserverpb.js';
-import {
-  type ByteString,
-  fromBytes,
-  keyAfter,
-  prefixEnd,
-  rangeEnd,
-  rangeStart,
-  toBytes,
-} from '../../../base/bytes/byte-string.js';
+import { type ByteString, fromBytes, keyAfter, prefixEnd, rangeEnd, rangeStart, toBytes } from '../../../base/bytes/byte-string.js';
 import { capitalize } from '../../../base/text/sentence.js';
 import type { Fetching } from '../../../etcd/backup-store/backup-fetcher.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import type { OpenHistory } from '../../../keyspace/history/log/open-history.js';
-import { describeProgress, type Past } from '../../../keyspace/history/log/past.js';
+import { describeProgress, type Past, NoLogError } from '../../../keyspace/history/log/past.js';
 import { createPastClient } from '../../../keyspace/history/log/past-client.js';
 import type { KeyRanges } from '../../../keyspace/history/replay-revisions.js';
 import { RangeBatch, type RangeCalls } from '../../../keyspace/tree/range-batch.js';
 import type { OpenKeyring } from '../../../kubernetes/encryption/keyring.js';
 import { createUndeletePorts, type LoggedDeletions, type UndeletePorts } from '../ports.js';
-import { ChangeTally } from './change-tally.js';
+import type { FoundKeys } from '../find-lost.js';
 
 /** The sources that know what etcd has compacted. */
 export interface OlderSources extends Fetching {
@@ -126,4 +118,86 @@ function tolerateGaps(kv: RangeCalls): RangeCalls {
         options,
       ),
   };
+}
+
+/** The deleted values that etcd's next compaction destroys. */
+export interface ExpiringKeys {
+  readonly keys: ReadonlySet<ByteString>;
+  /** False if no WAL could be read, so that a member's WAL may still have the values. */
+  readonly isLogRead: boolean;
+}
+
+/** A value outlives the compaction if the WAL has its write, or if a base has the value. Rejects with an EtcdError. */
+export async function findExpiring(
+  found: Extract<FoundKeys, { kind: 'found' }>,
+  { past, oldestStored, ports }: LoggedPast,
+): Promise<ExpiringKeys> {
+  const stored = [...found.lost, ...found.leaving].filter(({ key }) => found.revisionOf(key) >= oldestStored);
+  if (stored.length === 0) {
+    return { keys: new Set(), isLogRead: true };
+  }
+  const firstWrite = stored.reduce((first, { modRevision }) => Math.min(first, modRevision), Infinity);
+  try {
+    const { oldestRevision, base } = await past.reachBack(firstWrite - 1, ports.signal);
+    const expiring = stored.filter(
+      ({ key, modRevision }) =>
+        modRevision <= oldestRevision && (base === undefined || found.revisionOf(key) < base.revision),
+    );
+    return { keys: new Set(expiring.map(({ key }) => key)), isLogRead: true };
+  } catch (error) {
+    if (!(error instanceof NoLogError)) {
+      throw error;
+    }
+    return { keys: new Set(stored.map(({ key }) => key)), isLogRead: false };
+  }
+}
+
+/** Sums up the changes of some keys. The pages of each key must come in ascending order. */
+export class ChangeTally {
+  /** The revision of the last deletion of each key. */
+  readonly deletions = new Map<ByteString, number>();
+  /** The revision of each key's first change, if that is a put. */
+  readonly firstPuts = new Map<ByteString, number>();
+  /** The number of entries before the WAL's first known revision that may have deleted keys. */
+  unplaced = 0;
+  /** The last revision of each run of unproven revisions, by the run's first revision. */
+  readonly #unproven = new Map<number, number>();
+  readonly #oldestStored: number;
+
+  /** @param oldestStored etcd itself has the changes after this revision */
+  constructor(oldestStored: number) {
+    this.#oldestStored = oldestStored;
+  }
+
+  /** The number of compacted revisions that may have deleted other keys. The end of a lease does not count. */
+  get unproven(): number {
+    return [...this.#unproven].reduce(
+      (sum, [from, to]) => sum + Math.max(0, Math.min(to, this.#oldestStored) - from + 1),
+      0,
+    );
+  }
+
+  add({ revisions, holes, unplacedDeletions = 0 }: ChangesPage): void {
+    this.unplaced += unplacedDeletions;
+    for (const { fromRevision, toRevision } of holes) {
+      this.#unproven.set(fromRevision, toRevision);
+    }
+    for (const { revision, changes, isComplete, isLeaseEnd } of revisions) {
+      if (!isComplete && !isLeaseEnd) {
+        this.#unproven.set(revision, revision);
+      }
+      for (const change of changes) {
+        this.#addChange(change, revision);
+      }
+    }
+  }
+
+  #addChange({ isDeletion, kv }: LoggedChange, revision: number): void {
+    const key = fromBytes(kv.key);
+    if (isDeletion) {
+      this.deletions.set(key, revision);
+    } else if (!this.deletions.has(key) && !this.firstPuts.has(key)) {
+      this.firstPuts.set(key, revision);
+    }
+  }
 }

@@ -7,21 +7,13 @@ import { listAt } from '../../../kubernetes/codec/tree.js';
 import { builtInKinds } from '../../../kubernetes/objects/built-in-kinds.js';
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
 import { findNeedlessReason, isMostlyRecreated } from '../../../kubernetes/objects/recreated.js';
-import {
-  compareKeys,
-  type FoundKeys,
-  isIncluded,
-  type LostRequest,
-  type LostScope,
-  toRanges,
-} from '../find-lost.js';
+import { compareKeys, type FoundKeys, isIncluded, type LostRequest, type LostScope, toRanges } from '../find-lost.js';
 import { type KeyAt, readStoredMap, type StoredKey } from '../past-keys.js';
 import type { UndeletePorts } from '../ports.js';
 import type { RestoreOptions } from '../restore-objects.js';
-import { isMarkedObject, namespaceKey } from '../terminating.js';
+import { isMarkedObject, namespaceKey } from '../present-objects.js';
 import { type BackupValue, type Freshness, readBackupValues, type WantedValue } from './backup-values.js';
-import type { ChangeTally } from './change-tally.js';
-import type { LoggedPast, OlderSources } from './logged-past.js';
+import type { ChangeTally, LoggedPast, OlderSources } from './logged-past.js';
 
 type Found = Extract<FoundKeys, { kind: 'found' }>;
 

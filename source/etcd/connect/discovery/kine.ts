@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type { HostFiles } from '../../../host/host-files.js';
-import type { HostSqlStore } from '../../distributions/sql-store.js';
+import type { HostSqlStore } from '../../distributions/installation.js';
 import type { Candidate } from './candidate.js';
 import { createRemoteCandidate } from './etcd-server.js';
 

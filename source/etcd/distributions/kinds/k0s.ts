@@ -1,9 +1,7 @@
-import { type K0s } from '../procedures/k0s.js';
+import { type K0s, describeK0sJoin, describeK0sRecovery, usualK0sUnit } from '../procedures/k0s.js';
 import type { Distribution } from '../distribution.js';
-import { describeK0sJoin, describeK0sRecovery, usualK0sUnit } from '../procedures/k0s.js';
 import { toWord } from '../procedures/script.js';
-import { superviseProgram } from '../supervisors/program.js';
-import { observeUnit } from '../supervisors/unit.js';
+import { superviseProgram, observeUnit } from '../supervisors/unit.js';
 
 export function defineK0s(installation: K0s): Distribution {
   const { unit = usualK0sUnit, unitFlags } = installation;

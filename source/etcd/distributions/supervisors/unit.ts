@@ -1,11 +1,9 @@
 import { shellWord } from '../../../../node-core/shared/shell-word.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { TypedCommand } from '../../../messages/typed-command.js';
-import { hostCommand, shellCommand } from '../../../messages/typed-command.js';
+import { type TypedCommand, hostCommand, shellCommand, type HostCommand } from '../../../messages/typed-command.js';
 import { restartPods } from '../steps/pods.js';
 import type { Condition, RemedyStep } from '../steps/remedy-step.js';
-import type { SupervisedMember, Supervisor } from './supervisor.js';
-import { findLogOutput, starting, stopping } from './supervisor.js';
+import { type SupervisedMember, type Supervisor, findLogOutput, starting, stopping, noSteps } from './supervisor.js';
 
 export const reloadUnits: RemedyStep = {
   text: 'Reload the units',
@@ -77,3 +75,31 @@ export const showService = (unit: string, isHere = true): readonly TypedCommand[
   hostCommand('systemctl', 'status', unit),
   showJournal(unit, isHere),
 ];
+
+/**
+ * Another program runs etcd, so the steps stop and start the unit of that program.
+ * @param endEtcd ends an etcd that outlives the unit
+ */
+export function superviseProgram(
+  unit: string,
+  observed: Omit<Supervisor, keyof typeof noSteps>,
+  endEtcd?: HostCommand,
+): Supervisor {
+  const stopUnit = hostCommand('systemctl', 'stop', unit);
+  const stop = () => [
+    ...(endEtcd === undefined ? [] : [{ text: 'Stop the program that runs etcd', command: stopUnit }]),
+    { ...stopping, command: endEtcd ?? stopUnit },
+  ];
+  const start = () => [
+    { text: 'Start etcd', command: hostCommand('systemctl', 'start', '--no-block', unit) },
+  ];
+  return {
+    ...noSteps,
+    ...observed,
+    stopsApiServer: true,
+    stop,
+    start,
+    wake: start,
+    restart: () => [...stop(), ...start()],
+  };
+}

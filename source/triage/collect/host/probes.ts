@@ -2,7 +2,7 @@
 
 import { findSqlStore } from '../../../etcd/connect/discovery/discover.js';
 import type { ConnectOptions } from '../../../etcd/connect/options.js';
-import type { HostSqlStore } from '../../../etcd/distributions/sql-store.js';
+import type { HostSqlStore } from '../../../etcd/distributions/installation.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { observe, observeOrDefault } from '../../../host/observe.js';
 import type { HostSqlStoreEvidence } from '../../evidence/cluster/evidence.js';

@@ -1,8 +1,7 @@
 import type { FreeSpace } from '../../../base/files/free-space.js';
 import type { CertificateFiles } from '../../../etcd/connect/discovery/disk-certificates.js';
-import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import type { HostEtcd, HostSqlStore } from '../../../etcd/distributions/installation.js';
 import type { KnownMember, MemberSource } from '../../../etcd/distributions/known-members.js';
-import type { HostSqlStore } from '../../../etcd/distributions/sql-store.js';
 import type { ForeignCluster } from '../../../etcd/identity/foreign-cluster.js';
 import type { LoadSample } from '../../../etcd/metrics/load-history.js';
 import type { MemberMetrics } from '../../../etcd/metrics/member-metrics.js';

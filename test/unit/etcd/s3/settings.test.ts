@@ -6,7 +6,7 @@ import { findProxy } from '../../../../source/etcd/s3/agent.js';
 import { findCredentials } from '../../../../source/etcd/s3/credentials.js';
 import { parseS3Url } from '../../../../source/etcd/s3/location.js';
 import { readProfile } from '../../../../source/etcd/s3/profile.js';
-import type { StoreSettings } from '../../../../source/etcd/s3/store-settings.js';
+import type { StoreSettings } from '../../../../source/etcd/s3/bucket.js';
 import { findTarget, locateBucket } from '../../../../source/etcd/s3/target.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 
