@@ -43,23 +43,8 @@ export interface CopyMark {
 }
 
 /** @param write names the transaction, so that a retry can tell whether it was applied */
-export function formatMark(
-  {
-    clusterId,
-    prefix,
-    revision,
-    next,
-    begun,
-    sample,
-    newest,
-    position,
-    creations,
-    processId,
-    keptUpTo,
-    hasLeases,
-  }: CopyMark,
-  write: string,
-): Uint8Array {
+export function formatMark(mark: CopyMark, write: string): Uint8Array {
+  const { clusterId, prefix, revision, next, begun, sample, newest, position, creations } = mark;
   return Buffer.from(
     JSON.stringify({
       what: 'the progress of a copy; etcdscope removes this key at the end',
@@ -73,9 +58,9 @@ export function formatMark(
       raftIndex: position?.index,
       raftIndexRevision: position?.revision,
       creations: creations?.format(),
-      processId,
-      keptUpTo,
-      hasLeases,
+      processId: mark.processId,
+      keptUpTo: mark.keptUpTo,
+      hasLeases: mark.hasLeases,
       write,
     }),
   );

@@ -12,10 +12,7 @@ export interface CopySide {
   readonly prefix: ByteString;
 }
 
-export function rangeOf({ prefix }: Pick<CopySide, 'prefix'>): {
-  readonly key: Uint8Array;
-  readonly rangeEnd: Uint8Array;
-} {
+export function rangeOf({ prefix }: Pick<CopySide, 'prefix'>) {
   return { key: rangeStart(prefix), rangeEnd: rangeEnd(prefixEnd(prefix)) };
 }
 

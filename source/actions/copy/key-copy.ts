@@ -13,13 +13,13 @@ import { findDropReason } from '../plans/same-cluster.js';
 import { type CopyMark, markName, parseMark } from './copy-mark.js';
 import { type CopySide, hasCopiedLease, isInSync, NamesAt, rangeOf, readRevision } from './copy-side.js';
 import { Creations } from './creations.js';
-import { describeExpiry, type ExpiringKey, TargetLeases } from './target-leases.js';
 import { type ChangeGroup, FollowedChanges } from './followed-changes.js';
 import { describeKeptKeys, findKeptKeys, type KeptKeys } from './kept-keys.js';
 import { Retrier } from './retrier.js';
 import { createLostSourceFailure, type SourceHistory } from './source-history.js';
 import { keepNewest } from './source-identity.js';
 import { canFollow, readPosition, readProcessId, type SourcePosition } from './source-position.js';
+import { describeExpiry, type ExpiringKey, TargetLeases } from './target-leases.js';
 import { CopyFailure, type KeyWrite, TargetWriter } from './target-writer.js';
 
 export interface KeyCopyOptions {

@@ -19,12 +19,12 @@ import { cautionCheck, failCheck } from '../plans/plan-checks.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { describeLeases, describeTitle, kubernetesCautions } from './copy-plan.js';
 import { type CopySide, hasCopiedLease, NamesAt, rangeOf, readRevision } from './copy-side.js';
-import { describeExpiry, ignoreEtcdError, TargetLeases } from './target-leases.js';
 import { mirrorChanges } from './mirror.js';
 import { type CopyPlanningPorts, type CopyRequest, findWriteLimit, hasObjects } from './prepare-copy.js';
 import { Retrier } from './retrier.js';
 import { SourceHistory } from './source-history.js';
 import { isOneCluster } from './source-identity.js';
+import { describeExpiry, ignoreEtcdError, TargetLeases } from './target-leases.js';
 
 type MirrorRequest = CopyRequest & { readonly startRevision: number };
 

@@ -1,13 +1,25 @@
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { byteSize } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
 import { mayChange } from '../../etcd/client/granted-keys.js';
+import { KeyScan } from '../../keyspace/search/key-scan.js';
+import { sampleUsage, surveyUsage } from '../../keyspace/search/usage.js';
+import { defaultSeparator } from '../../keyspace/tree/separator.js';
 import { RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
 import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
 import type { ObservePorts } from '../../triage/probe.js';
 import { CheckFailure } from '../plans/effects/batch-checks.js';
+import { acceptsRequest } from '../plans/effects/server-refusal.js';
+import {
+  addVolumes,
+  measureWrite,
+  measureWrites,
+  noWrites,
+  type WriteVolume,
+} from '../plans/effects/write-volume.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';
 import { collectHostEvidence } from '../prepare/prepare-plan.js';
 import { markName } from './copy-mark.js';
@@ -21,12 +33,6 @@ import { isOneCluster, sampleSource } from './source-identity.js';
 import { readPosition } from './source-position.js';
 import { readTargetState } from './target-state.js';
 import { CopyFailure } from './target-writer.js';
-import { byteSize } from '../../base/text/quantities.js';
-import { KeyScan } from '../../keyspace/search/key-scan.js';
-import { sampleUsage, surveyUsage } from '../../keyspace/search/usage.js';
-import { defaultSeparator } from '../../keyspace/tree/separator.js';
-import { acceptsRequest } from '../plans/effects/server-refusal.js';
-import { addVolumes, measureWrite, measureWrites, noWrites, type WriteVolume } from '../plans/effects/write-volume.js';
 
 /** The source or the target cluster, with the operator's name for it. */
 export type NamedSide = CopySide & { readonly name: string };
@@ -170,11 +176,6 @@ export async function findWriteLimit({ client, prefix }: CopySide): Promise<stri
     : `${keyText(key)} may not be written by this user: ${safeText(limits.inWords)}`;
 }
 
-interface Ports {
-  readonly signal: AbortSignal;
-  onPhase(text: string): Promise<void>;
-}
-
 /** etcd's default of `--max-request-bytes`, and the distance at which it is probed. */
 const usualRequestBytes = 1.5 * 1024 ** 2;
 const probeDistanceBytes = 1_000;
@@ -184,9 +185,9 @@ const probeDistanceBytes = 1_000;
  * @throws EtcdError
  */
 async function measureSource(
-  { source, target }: { readonly source: CopySide; readonly target: CopySide },
+  { source, target }: CopyRequest,
   keys: number,
-  ports: Ports,
+  ports: CopyPlanningPorts,
 ): Promise<{ readonly bytes: number; readonly volume: WriteVolume }> {
   const { signal } = ports;
   if (keys === 0) {

@@ -1,5 +1,3 @@
-/** Lets a copy survive an outage of either cluster. */
-
 import { safeText } from '../../base/text/safe-text.js';
 import { EtcdError, isTransient } from '../../etcd/client/errors.js';
 import { findDropReason } from '../plans/same-cluster.js';

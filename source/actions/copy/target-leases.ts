@@ -1,10 +1,10 @@
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { duration, formatCount } from '../../base/text/quantities.js';
+import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { createLeaseId } from './lease-id.js';
-import type { Retrier } from './retrier.js';
-import { duration, formatCount } from '../../base/text/quantities.js';
-import { keyText } from '../../base/text/safe-text.js';
+import type { Retrier, RetrierPorts } from './retrier.js';
 
 /** A key's name without the prefix, with its lease on the source. 0 for a permanent or a deleted key. */
 export interface LeasedName {
@@ -26,10 +26,7 @@ interface Sides {
   readonly target: { readonly client: Pick<EtcdClient, 'lease'>; readonly prefix: ByteString };
 }
 
-interface Ports {
-  nowMs(): number;
-  pause(ms: number): Promise<void>;
-}
+type Ports = Pick<RetrierPorts, 'nowMs' | 'pause'>;
 
 interface Lease {
   readonly id: bigint;

@@ -1,7 +1,7 @@
 /** Counts the keys that a copy would replace or delete on its target, and looks for the proof that it may. */
 
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
-import { hasSameValue, KeysDiff, type KeyVersion } from '../../keyspace/history/keys-diff.js';
+import { hasSameValue, KeysDiff } from '../../keyspace/history/keys-diff.js';
 import { markName, parseMark } from './copy-mark.js';
 import {
   type CopySide,
@@ -61,11 +61,11 @@ export async function readTargetState(
     ((await readRevision(source)) < mark.revision || !(await isMarkOfTwin(mark, source, signal)));
   const history = isOfSource ? new SourceAtMark(source, mark, signal) : undefined;
   const revision = await readRevision(target);
-  const isEqual: IsEqual = (onSource, onTarget) =>
+  const isEqual: typeof hasSameValue = (onSource, onTarget) =>
     isInSync(onSource, onTarget, rule) ||
     (hasSameValue(onSource, onTarget) &&
       (hasCopiedLease(onSource, onTarget, rule) || (isOfSource && onTarget.modRevision > mark.begun)));
-  const counts = await compareSides({ source, target, isEqual }, revision, history, signal);
+  const counts = await compareSides({ source, target }, isEqual, revision, history, signal);
   const kept =
     kv && mark && counts.lost > 0
       ? await findKeptKeys({
@@ -89,14 +89,9 @@ export async function readTargetState(
   return { ...counts, earlier };
 }
 
-type IsEqual = (onSource: KeyVersion, onTarget: KeyVersion) => boolean;
-
 async function compareSides(
-  {
-    source,
-    target,
-    isEqual,
-  }: { readonly source: CopySide; readonly target: CopySide; readonly isEqual: IsEqual },
+  { source, target }: Record<'source' | 'target', CopySide>,
+  isEqual: typeof hasSameValue,
   targetRevision: number,
   history: SourceAtMark | undefined,
   signal: AbortSignal,

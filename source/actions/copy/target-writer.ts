@@ -121,7 +121,6 @@ export class TargetWriter {
     return writes.map(({ key }) => key);
   }
 
-  /** Removes the mark. */
   async removeMark(): Promise<void> {
     await this.#retrier.call(() => this.#kv.deleteRange({ key: this.#markKey }));
     this.#markRevision = 0;

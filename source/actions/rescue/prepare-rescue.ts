@@ -23,7 +23,14 @@ import { findLackOfSpace } from '../../local/trial-restore.js';
 import { joinTexts, message, type Text } from '../../messages/message.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import { explainAbsentMounts } from '../../triage/advise.js';
-import { addPlanAgain, type DataStep, type PlanCheck, type PlanDraft, type PlanResult, refusePlan } from '../plans/plan.js';
+import {
+  addPlanAgain,
+  type DataStep,
+  type PlanCheck,
+  type PlanDraft,
+  type PlanResult,
+  refusePlan,
+} from '../plans/plan.js';
 import { failCheck } from '../plans/plan-checks.js';
 import { checkRescueSource, readBackupIdentity } from './backup-origin.js';
 import { buildRescuedData } from './build-rescued.js';
@@ -46,7 +53,15 @@ import { findObstacle, listSilences, type RescueSource } from './rescue-checks.j
 import { describeKept, mayLackWrites, planRescue } from './rescue-plan.js';
 import { auditSalvage, writeSalvageReport } from './salvage-record.js';
 import { describeOrigin } from './save-moment.js';
-import { addSnapshotMembers, describeHost, listKnownMembers, locateMember, locateStoppedMember, probeSituation, type RescuePorts } from './situation.js';
+import {
+  addSnapshotMembers,
+  describeHost,
+  listKnownMembers,
+  locateMember,
+  locateStoppedMember,
+  probeSituation,
+  type RescuePorts,
+} from './situation.js';
 import { type AcceptedLosses, checkSourceLosses } from './source-checks.js';
 import { type DataFacts, describeData, describeServed } from './source-data.js';
 import { isSwapInterrupted } from './swap.js';

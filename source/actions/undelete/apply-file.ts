@@ -70,16 +70,13 @@ export function listTrees(objects: Objects, showsSecrets: boolean): readonly Kub
  */
 export function* printObjects(
   objects: Objects,
-  {
-    showsSecrets,
-    labels,
-  }: { readonly showsSecrets: boolean; readonly labels: (key: ByteString) => readonly string[] },
+  options: { readonly showsSecrets: boolean; readonly labels: (key: ByteString) => readonly string[] },
 ): Generator<string, void> {
-  const trees = listTrees(objects, showsSecrets);
+  const trees = listTrees(objects, options.showsSecrets);
   const lastDefinition = listAwaited(objects).length === 0 ? undefined : objects.findLast(isDefinition);
   for (const [index, each] of objects.entries()) {
     const remarks = [...each.remarks, ...describeFreeing(each)].map((remark) => safeText(remark));
-    const comments = [...labels(each.key), ...remarks].map((line) => `# ${line}\n`).join('');
+    const comments = [...options.labels(each.key), ...remarks].map((line) => `# ${line}\n`).join('');
     const end = each === lastDefinition ? `${endOfDefinitions}\n` : '';
     yield `---\n${comments}${yamlText(trees[index] ?? each.object.tree)}${end}`;
   }

@@ -41,9 +41,7 @@ export async function compareMoments(
   return deleted;
 }
 
-interface Life {
-  readonly createRevision: number;
-}
+type Life = Pick<StoredKey, 'createRevision'>;
 
 async function readAll(
   state: PastKeys,

@@ -1,4 +1,5 @@
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
+import { compareTexts } from '../../base/collections.js';
 import { byteSize, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
@@ -8,10 +9,18 @@ import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
 import { message, type Text } from '../../messages/message.js';
 import { createKeysCommand, onExamined } from '../../messages/typed-command.js';
 import { compareMoments } from './deletions.js';
-import { findLastDeletion, describeReplayCost, replayDeletions } from './replay-deletions.js';
-import { createEmptyKeys, type KeyAt, KeysAtRevision, type PastKeys, readRanges, readStoredKeys, type StoredKey } from './past-keys.js';
+import {
+  createEmptyKeys,
+  type KeyAt,
+  KeysAtRevision,
+  type PastKeys,
+  readRanges,
+  readStoredKeys,
+  type StoredKey,
+} from './past-keys.js';
 import type { UndeletePorts } from './ports.js';
 import { findTerminating, isMarkedObject } from './present-objects.js';
+import { describeReplayCost, findLastDeletion, replayDeletions } from './replay-deletions.js';
 
 export type LostScope =
   | { readonly kind: 'key'; readonly key: ByteString }
@@ -246,7 +255,7 @@ async function searchMoment(
   return {
     deleted: (await compareMoments(past, later, ranges, signal))
       .filter((key) => isIncluded(request.scope, key))
-      .toSorted(compareKeys),
+      .toSorted(compareTexts),
     isComplete: true,
     since: past.revision,
     revisionOf: () => past.revision,
@@ -276,7 +285,7 @@ async function searchHistory(request: LostRequest, newest: number, ports: Undele
       since,
       ports,
     );
-  const deleted = [...deletions.keys()].toSorted(compareKeys);
+  const deleted = [...deletions.keys()].toSorted(compareTexts);
   const deletedAt = (key: ByteString) => deletions.get(key);
   return { deleted, since, isComplete: replayed.isComplete, revisionOf, deletedAt, readPast };
 }
@@ -292,10 +301,6 @@ export async function listDeletedKeys(
   const searched = await searchHistory({ scope, past: undefined, isAgreed }, newest, ports);
   return 'cost' in searched ? [] : searched.deleted;
 }
-
-/** Keys are in byte order, which is also the order of a ByteString's characters. */
-export const compareKeys = (one: ByteString, other: ByteString): number =>
-  one < other ? -1 : Number(one > other);
 
 async function findExisting(
   keys: readonly ByteString[],

@@ -6,10 +6,10 @@ import { describeValue } from '../../kubernetes/codec/describe.js';
 import { definitionsDirectory } from '../../kubernetes/codec/owners.js';
 import { builtInKinds } from '../../kubernetes/objects/built-in-kinds.js';
 import { type LostScope, listDeletedKeys } from './find-lost.js';
-import { findLastDeletion } from './replay-deletions.js';
 import { readStoredMap } from './past-keys.js';
 import type { LoggedDeletions, UndeletePorts } from './ports.js';
 import { isMarkedForDeletion, namespaceKey } from './present-objects.js';
+import { findLastDeletion } from './replay-deletions.js';
 
 /**
  * The kinds are the kinds that the cluster had at `revision` or, without a revision, at any time of its history.

@@ -108,11 +108,7 @@ export class KeysAtRevision implements PastKeys {
     );
   }
 
-  readKeys(
-    keys: readonly ByteString[],
-    signal: AbortSignal,
-    options?: KeyOptions,
-  ): AsyncIterable<readonly StoredKey[]> {
+  readKeys(keys: readonly ByteString[], signal: AbortSignal, options?: KeyOptions) {
     const { revision } = this;
     return readStoredKeys(
       keys.map((key) => ({ key, revision })),

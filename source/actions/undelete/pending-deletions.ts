@@ -18,7 +18,7 @@ import { isMostlyRecreated } from '../../kubernetes/objects/recreated.js';
 import { joinTexts, mapProse, message, type Text } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
 import type { UndeletePorts } from './ports.js';
-import { readNow, readTree, findTerminating } from './present-objects.js';
+import { findTerminating, readNow, readTree } from './present-objects.js';
 import { findKeeper, type Restoration } from './restore-objects.js';
 import type { UndeleteTarget } from './target.js';
 

@@ -11,10 +11,10 @@ import { planUndelete, type UndeleteFacts } from '../plans/undelete-plan.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { isDoubtful } from './describe-sources.js';
 import type { StoredKey } from './past-keys.js';
+import { isMarkedObject } from './present-objects.js';
 import { repeatAtMoment } from './repeat-search.js';
 import { chooseKeys, type RestoreOptions } from './restore-objects.js';
 import type { FoundDeletion } from './search-result.js';
-import { isMarkedObject } from './present-objects.js';
 
 type KeyWritingPorts = ObservePorts & { readonly openKeyring?: OpenKeyring | undefined };
 

@@ -1,11 +1,12 @@
 /** Reads what deleted objects refer to, as far as it exists now. */
 
-import { type ByteString, prefixEnd, rangeEnd, rangeStart, fromBytes } from '../../base/bytes/byte-string.js';
+import { type ByteString, fromBytes, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import { isBeingDeleted } from '../../kubernetes/codec/deletion.js';
 import { describeValue, type KubeObject } from '../../kubernetes/codec/describe.js';
 import { selectFields } from '../../kubernetes/codec/field-selection.js';
 import { groupOf } from '../../kubernetes/codec/kind-path.js';
 import { findStoredUid } from '../../kubernetes/codec/owners.js';
+import { isRegistryKey } from '../../kubernetes/codec/registry-key.js';
 import { type KubeMap, listAt, textAt, valueAt } from '../../kubernetes/codec/tree.js';
 import { listAddresses, type PresentObjects } from '../../kubernetes/objects/apply-form.js';
 import type { KindCatalog } from '../../kubernetes/objects/catalog.js';
@@ -14,7 +15,6 @@ import { isStableVersion } from '../../kubernetes/objects/versions/lifetime.js';
 import { readRelease } from '../../kubernetes/objects/versions/release.js';
 import { readStoredKeys, type StoredKey } from './past-keys.js';
 import type { UndeletePorts } from './ports.js';
-import { isRegistryKey } from '../../kubernetes/codec/registry-key.js';
 
 /** By key. An object that is still there does not count as present, because it goes with its namespace. */
 type DeletedObjects = ReadonlyMap<ByteString, KubeObject>;

@@ -5,13 +5,18 @@ import { WatchCreateRequest_FilterType } from '../../../proto/generated/etcdserv
 import { type Event, Event_EventType } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
+import { KeyHistory } from '../../keyspace/history/key-history.js';
 import { unconfirmedRevisionsMax } from '../../keyspace/history/replay/budgets.js';
 import { planReplay } from '../../keyspace/history/replay/plan-replay.js';
 import type { RevisionSpan } from '../../keyspace/history/replay/span.js';
-import { type Hole, type KeyRanges, type ReplayCollector, replayRevisions } from '../../keyspace/history/replay-revisions.js';
+import {
+  type Hole,
+  type KeyRanges,
+  type ReplayCollector,
+  replayRevisions,
+} from '../../keyspace/history/replay-revisions.js';
 import type { UndeletePorts } from './ports.js';
-import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
-import { KeyHistory } from '../../keyspace/history/key-history.js';
 
 export interface ReplayedDeletions {
   /** The revision of the last deletion of each key. */

@@ -11,7 +11,14 @@ import { yamlText } from '../../kubernetes/codec/print-yaml.js';
 import { isInternalDirectory } from '../../kubernetes/codec/registry-children.js';
 import { isRegistryKey, registryKey } from '../../kubernetes/codec/registry-key.js';
 import { type KubeTree, textAt } from '../../kubernetes/codec/tree.js';
-import { type ApplyForm, creationRank, isDeletedWithClaim, isOfOtherClaim, type PresentObjects, toApplyForm } from '../../kubernetes/objects/apply-form.js';
+import {
+  type ApplyForm,
+  creationRank,
+  isDeletedWithClaim,
+  isOfOtherClaim,
+  type PresentObjects,
+  toApplyForm,
+} from '../../kubernetes/objects/apply-form.js';
 import { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import { findHelmFields } from '../../kubernetes/objects/helm-uninstall.js';
@@ -22,7 +29,7 @@ import type { Text } from '../../messages/message.js';
 import type { FoundKeys, RecreatedKey } from './find-lost.js';
 import type { StoredKey } from './past-keys.js';
 import type { UndeletePorts } from './ports.js';
-import { readPresentObjects, findTerminating } from './present-objects.js';
+import { findTerminating, readPresentObjects } from './present-objects.js';
 
 export interface RestoredObject extends Pick<ApplyForm, 'freeingCommand'> {
   readonly key: ByteString;
@@ -143,13 +150,7 @@ const namespaceOf = ({ object }: FoundObject): string | readonly never[] =>
   (object.objectKind === 'Namespace' ? object.name : object.namespace) || [];
 
 /** Says whether a key holds an object of an API server, the server's own data, or neither. */
-export function findKeeper({
-  key,
-  content,
-}: {
-  readonly key: ByteString;
-  readonly content: Uint8Array | undefined;
-}): 'nobody' | 'object' | 'server' {
+export function findKeeper({ key, content }: { key: ByteString; content: Uint8Array | undefined }) {
   if (!isRegistryKey(key, content)) {
     return 'nobody';
   }

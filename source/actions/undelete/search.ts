@@ -15,11 +15,11 @@ import { findExpiring, LoggedPast } from './log/logged-past.js';
 import { completeValues } from './log/value-sources.js';
 import { chooseIncident } from './lost-incidents.js';
 import { describePending, explainExisting } from './pending-deletions.js';
+import { isMarkedObject } from './present-objects.js';
 import { addRelated } from './related-objects.js';
 import { restoreObjects } from './restore-objects.js';
 import type { DeletionSearch, FoundDeletion, SearchPorts, SearchResult } from './search-result.js';
 import { resolveTarget, type UndeleteTarget } from './target.js';
-import { isMarkedObject } from './present-objects.js';
 
 /** The keys of one search, before they are turned into objects. */
 type Searched = Pick<FoundDeletion, 'log' | 'noLog'> & { readonly found: FoundKeys };

@@ -1,11 +1,11 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import { InvariantError } from '../../base/errors/invariant-error.js';
 import { type Incident, isAbridged } from '../../keyspace/history/timeline/incidents/incident.js';
+import { findCommonPrefix, findTopDirectory } from '../../keyspace/history/timeline/key-commands.js';
 import type { LostRequest, LostScope } from './find-lost.js';
 import { findNamespaceScope, findRevisionBeforeDeletion } from './namespace-scope.js';
 import { KeysAtRevision } from './past-keys.js';
 import type { UndeletePorts } from './ports.js';
-import { InvariantError } from '../../base/errors/invariant-error.js';
-import { findCommonPrefix, findTopDirectory } from '../../keyspace/history/timeline/key-commands.js';
 
 /** Narrows a search to the incident that began at this revision, or accepts all incidents. */
 export type IncidentChoice = number | 'all';

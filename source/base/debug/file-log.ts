@@ -1,11 +1,11 @@
 /** Writes the debug log: one event a line, as `TIME etcdscope[PID] EVENT name=value …`. */
 
 import { maskQuote } from '../credentials/mask-text.js';
+import { InvariantError } from '../errors/invariant-error.js';
 import { escapeRow, safeText } from '../text/safe-text.js';
 import { programVersion } from '../version.js';
 import { BoundedFile, type BoundedFileOptions } from './bounded-file.js';
 import type { DebugFields, DebugLog } from './debug-log.js';
-import { InvariantError } from '../errors/invariant-error.js';
 
 const defaultBytesMax = 16 * 1024 * 1024;
 const fieldCharactersMax = 500;

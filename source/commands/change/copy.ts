@@ -1,12 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { markName } from '../../actions/copy/copy-mark.js';
-import { listExpiring } from '../../actions/copy/target-leases.js';
 import { describeCopyResult, describeLostLeases } from '../../actions/copy/describe-result.js';
 import { describeKeptKeys } from '../../actions/copy/kept-keys.js';
 import type { CopyDifference, CopyResult } from '../../actions/copy/key-copy.js';
 import { prepareMirror } from '../../actions/copy/mirror-plan.js';
 import { type NamedSide, prepareCopy } from '../../actions/copy/prepare-copy.js';
+import { listExpiring } from '../../actions/copy/target-leases.js';
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';

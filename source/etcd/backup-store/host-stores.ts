@@ -12,8 +12,8 @@ import { type RancherFlags, readRancherFlags } from '../connect/discovery/ranche
 import type { StaticPod } from '../connect/discovery/static-pod.js';
 import { readNamedText } from '../connect/pem-files.js';
 import type { Distribution } from '../distributions/distribution.js';
-import { formatS3Url, parseS3Url, type S3Location, toDirectoryPrefix } from '../s3/location.js';
 import type { StoreSettings } from '../s3/bucket.js';
+import { formatS3Url, parseS3Url, type S3Location, toDirectoryPrefix } from '../s3/location.js';
 
 export type Uploader = NonNullable<Distribution['uploader']>;
 

@@ -13,7 +13,13 @@ import { ArchiveError } from '../snapshots/errors.js';
 import { judgeUnread } from '../snapshots/judge-backup.js';
 import { inspectSource, isBackup, type ListedSnapshot, toBroken } from '../snapshots/listed-file.js';
 import type { Task } from '../snapshots/restore-snapshot.js';
-import { findStoredBackup, hasBackupName, isBackupName, listStoredDirectory, type StoredBackup } from './list-backups.js';
+import {
+  findStoredBackup,
+  hasBackupName,
+  isBackupName,
+  listStoredDirectory,
+  type StoredBackup,
+} from './list-backups.js';
 import { describeWait } from './local-backup.js';
 import { openObjectSource } from './object-source.js';
 import { openStore } from './open-store.js';

@@ -2,13 +2,13 @@
 
 import type { Bucket, ListedObject, ListOptions, StoredObject } from '../s3/bucket.js';
 import { formatS3Url, toDirectoryPrefix } from '../s3/location.js';
+import { S3Error } from '../s3/s3-error.js';
 import { isDraftName, parseBackupName, rancherName, usualName } from '../snapshots/backup-name.js';
 import { listChains } from '../snapshots/gardener/list-chains.js';
 import { isLayoutName, parsePartName, splitPath } from '../snapshots/gardener/part-name.js';
 import { createBucketStore, listParts } from '../snapshots/gardener/stores.js';
 import { managerFile } from '../snapshots/list-snapshots.js';
 import type { ListedSnapshot } from '../snapshots/listed-file.js';
-import { S3Error } from '../s3/s3-error.js';
 
 export interface StoredBackup {
   readonly url: string;

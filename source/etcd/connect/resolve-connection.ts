@@ -17,11 +17,25 @@ import { observeUnit } from '../distributions/supervisors/unit.js';
 import { ConnectionError } from './connection-error.js';
 import { findContext, type SavedContexts, toConnectionDefaults } from './contexts/saved-context.js';
 import { findRegistryPlaces, type RegistryPlaces } from './discovery/api-server.js';
-import { type Attempt, type Discovery, discover, type FoundEtcd, findMember, formatFlags } from './discovery/discover.js';
+import {
+  type Attempt,
+  type Discovery,
+  discover,
+  type FoundEtcd,
+  findMember,
+  formatFlags,
+} from './discovery/discover.js';
 import type { CertificateFiles } from './discovery/disk-certificates.js';
 import { resolveMemberNames } from './discovery/places/api-server.js';
 import type { InstanceSearch } from './discovery/running/search.js';
-import { type ConnectionDefaults, type ConnectionFlagName, type Environment, findSetting, type GivenFlags, ofCluster } from './flags.js';
+import {
+  type ConnectionDefaults,
+  type ConnectionFlagName,
+  type Environment,
+  findSetting,
+  type GivenFlags,
+  ofCluster,
+} from './flags.js';
 import { hasGivenEndpoints } from './parse-connection.js';
 
 /** The protocol of the server on 127.0.0.1:2379, if there is one. */

@@ -1,18 +1,24 @@
 /** Says what to type on the host of a new member. */
 
 import { posix } from 'node:path';
+import { takesList } from '../../../node-core/shared/config-keys.js';
+import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { SettingForm, SettingPlace } from '../../host/setting-place.js';
 import { message } from '../../messages/message.js';
 import { comment, fileLine, type Script, type ScriptLine } from '../../messages/script.js';
-import { formatSetting, findKey } from '../../messages/setting-text.js';
+import { findKey, formatSetting } from '../../messages/setting-text.js';
 import { hostCommand, onOtherHost } from '../../messages/typed-command.js';
-import { formatEtcdCommand, listHiddenSettings, listSettings, placeholder, type Setting } from './etcd-settings.js';
+import {
+  formatEtcdCommand,
+  listHiddenSettings,
+  listSettings,
+  placeholder,
+  type Setting,
+} from './etcd-settings.js';
 import type { HostEtcd, Installation } from './installation.js';
 import { chain, type NewHost, onHostOf, toWord } from './procedures/script.js';
 import { distributionOf, supervisorOf } from './registry.js';
-import { takesList } from '../../../node-core/shared/config-keys.js';
-import { shellWord } from '../../../node-core/shared/shell-word.js';
 
 /**
  * True when the tool that installs etcd also adds the member to the cluster when a host joins. Nobody else

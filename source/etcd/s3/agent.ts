@@ -4,8 +4,8 @@ import { BlockList, isIP } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import { readSystemAuthorities } from '../../base/files/system-authorities.js';
 import { lookupInChild } from '../../base/lookup-in-child.js';
-import { S3Error } from './s3-error.js';
 import type { BucketOptions, StoreSettings } from './bucket.js';
+import { S3Error } from './s3-error.js';
 
 type Environment = BucketOptions['environment'];
 

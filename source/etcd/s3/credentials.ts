@@ -1,9 +1,9 @@
 import { minuteMs } from '../../base/text/quantities.js';
 import { dropPeriod } from '../../base/text/sentence.js';
+import type { BucketOptions, Credentials } from './bucket.js';
 import type { Profile } from './profile.js';
 import { findRole, type Role, type RoleCredentials } from './role-credentials.js';
 import { S3Error } from './s3-error.js';
-import type { BucketOptions, Credentials } from './bucket.js';
 import type { Target } from './target.js';
 
 export interface CredentialSource {

@@ -1,15 +1,15 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import type { Bucket, StoredObject, LifecycleRule, BucketOptions } from './bucket.js';
+import type { XmlElement } from '@rgrove/parse-xml';
+import type { Bucket, BucketOptions, LifecycleRule, StoredObject } from './bucket.js';
 import { findCredentials } from './credentials.js';
 import { listObjects, listUploads } from './list-pages.js';
 import { readProfile } from './profile.js';
 import { readObject } from './read-object.js';
-import { type Request, Requester, type DocumentResponse } from './requester.js';
+import { type DocumentResponse, type Request, Requester } from './requester.js';
 import { S3Error } from './s3-error.js';
 import { findTarget } from './target.js';
 import { createAbortRequest, writeObject } from './write-object.js';
 import { findAll, findChild, textOf } from './xml.js';
-import type { XmlElement } from '@rgrove/parse-xml';
 
 /** Reads the settings and finds the credentials. It makes no request yet. @throws S3Error */
 export async function openBucket(name: string, options: BucketOptions): Promise<Bucket> {

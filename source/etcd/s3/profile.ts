@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { userHome } from '../../base/files/user-home.js';
 import { safeText } from '../../base/text/safe-text.js';
+import type { BucketOptions } from './bucket.js';
 import { S3Error } from './s3-error.js';
 import { readSettingsFile } from './settings-file.js';
-import type { BucketOptions } from './bucket.js';
 
 /** Values by lower-case name. An indented name includes its parent's name: `s3.addressing_style`. */
 type Section = ReadonlyMap<string, string>;

@@ -3,20 +3,20 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { XmlElement } from '@rgrove/parse-xml';
+import aws4 from 'aws4';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { debugLog, msSince } from '../../base/debug/debug-log.js';
 import { minuteMs } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { createRoute, type Route } from './agent.js';
+import type { BucketOptions, Credentials } from './bucket.js';
 import type { CredentialSource } from './credentials.js';
 import { describeFailure, type Failure, isTransient } from './failure.js';
 import { readText, sendHttp } from './http.js';
 import { formatS3Url } from './location.js';
 import { S3Error } from './s3-error.js';
-import type { BucketOptions, Credentials } from './bucket.js';
 import { isRegion, locateBucket, type Target } from './target.js';
 import { parseDocument, textOf } from './xml.js';
-import aws4 from 'aws4';
 
 export interface Request {
   readonly method: 'GET' | 'HEAD' | 'PUT' | 'POST' | 'DELETE';

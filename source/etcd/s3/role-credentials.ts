@@ -2,11 +2,11 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { createRoute } from './agent.js';
+import type { BucketOptions, Credentials } from './bucket.js';
 import { isTransient } from './failure.js';
 import { type HttpRequest, readText, sendHttp } from './http.js';
 import { S3Error } from './s3-error.js';
 import { readSettingsFile } from './settings-file.js';
-import type { BucketOptions, Credentials } from './bucket.js';
 import { formatAwsHost, parseEndpoint } from './target.js';
 import { findChild, parseDocument, textOf } from './xml.js';
 

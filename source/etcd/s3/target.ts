@@ -1,10 +1,10 @@
 import { isIP } from 'node:net';
 import { plainPem } from '../../../node-core/shared/text-file.js';
 import { safeText } from '../../base/text/safe-text.js';
+import type { BucketOptions, SettingNames, StoreSettings } from './bucket.js';
 import type { Profile } from './profile.js';
 import { S3Error } from './s3-error.js';
 import { readSettingsFile } from './settings-file.js';
-import type { BucketOptions, SettingNames, StoreSettings } from './bucket.js';
 
 export interface Target {
   /** Undefined for AWS, whose host follows from the region. */

@@ -1,20 +1,20 @@
 /** Takes values that the WAL lacks from the newest backup that has them. */
 
 import { basename } from 'node:path';
-import { type ByteString, allKeys, fromBytes } from '../../../base/bytes/byte-string.js';
+import type { RangeResponse } from '../../../../proto/generated/etcdserverpb.js';
+import { allKeys, type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
+import type { EtcdClient } from '../../../etcd/client/api.js';
 import { compareClusters } from '../../../etcd/identity/compare-clusters.js';
 import { explainOtherCluster } from '../../../etcd/identity/other-cluster.js';
 import { inspectFile } from '../../../etcd/snapshots/listed-file.js';
 import { checkedBackup, withServedData } from '../../../local/served-data.js';
 import { readFileAndCluster } from '../file-identity.js';
-import { type KeyAt, readStoredMap, type StoredKey, readStoredKeys } from '../past-keys.js';
+import { type KeyAt, readStoredKeys, readStoredMap, type StoredKey } from '../past-keys.js';
 import { createUndeletePorts, type UndeletePorts } from '../ports.js';
 import type { KnownBackups, OlderSources } from './logged-past.js';
-import type { RangeResponse } from '../../../../proto/generated/etcdserverpb.js';
-import type { EtcdClient } from '../../../etcd/client/api.js';
 
 export interface WantedValue extends KeyAt {
   /** The revision of that value's write, as a later request has compared it. 0 if it is not known. */

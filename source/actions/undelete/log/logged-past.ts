@@ -1,17 +1,25 @@
 import type { ChangesPage, LoggedChange } from '../../../../node-core/offline/history/log-history.js';
 import type { RangeRequest } from '../../../../proto/generated/etcdserverpb.js';
-import { type ByteString, fromBytes, keyAfter, prefixEnd, rangeEnd, rangeStart, toBytes } from '../../../base/bytes/byte-string.js';
+import {
+  type ByteString,
+  fromBytes,
+  keyAfter,
+  prefixEnd,
+  rangeEnd,
+  rangeStart,
+  toBytes,
+} from '../../../base/bytes/byte-string.js';
 import { capitalize } from '../../../base/text/sentence.js';
 import type { Fetching } from '../../../etcd/backup-store/backup-fetcher.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import type { OpenHistory } from '../../../keyspace/history/log/open-history.js';
-import { describeProgress, type Past, NoLogError } from '../../../keyspace/history/log/past.js';
+import { describeProgress, NoLogError, type Past } from '../../../keyspace/history/log/past.js';
 import { createPastClient } from '../../../keyspace/history/log/past-client.js';
 import type { KeyRanges } from '../../../keyspace/history/replay-revisions.js';
 import { RangeBatch, type RangeCalls } from '../../../keyspace/tree/range-batch.js';
 import type { OpenKeyring } from '../../../kubernetes/encryption/keyring.js';
-import { createUndeletePorts, type LoggedDeletions, type UndeletePorts } from '../ports.js';
 import type { FoundKeys } from '../find-lost.js';
+import { createUndeletePorts, type LoggedDeletions, type UndeletePorts } from '../ports.js';
 
 /** The sources that know what etcd has compacted. */
 export interface OlderSources extends Fetching {

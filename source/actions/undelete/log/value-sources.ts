@@ -1,17 +1,18 @@
 /** Completes what a search in the WAL has found, and knows where each value comes from. */
 
 import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { compareTexts } from '../../../base/collections.js';
 import { describeValue } from '../../../kubernetes/codec/describe.js';
 import { likelyRegistryKey } from '../../../kubernetes/codec/registry-key.js';
 import { listAt } from '../../../kubernetes/codec/tree.js';
 import { builtInKinds } from '../../../kubernetes/objects/built-in-kinds.js';
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
 import { findNeedlessReason, isMostlyRecreated } from '../../../kubernetes/objects/recreated.js';
-import { compareKeys, type FoundKeys, isIncluded, type LostRequest, type LostScope, toRanges } from '../find-lost.js';
+import { type FoundKeys, isIncluded, type LostRequest, type LostScope, toRanges } from '../find-lost.js';
 import { type KeyAt, readStoredMap, type StoredKey } from '../past-keys.js';
 import type { UndeletePorts } from '../ports.js';
-import type { RestoreOptions } from '../restore-objects.js';
 import { isMarkedObject, namespaceKey } from '../present-objects.js';
+import type { RestoreOptions } from '../restore-objects.js';
 import { type BackupValue, type Freshness, readBackupValues, type WantedValue } from './backup-values.js';
 import type { ChangeTally, LoggedPast, OlderSources } from './logged-past.js';
 
@@ -81,7 +82,7 @@ export async function completeValues(
   const listLeft = (keys: readonly KeyAt[]) =>
     sortByNeed(keys.map(({ key }) => key).filter((key) => !sources.has(key)));
   return {
-    found: { ...found, lost: lost.toSorted((one, other) => compareKeys(one.key, other.key)) },
+    found: { ...found, lost: lost.toSorted((one, other) => compareTexts(one.key, other.key)) },
     findings: {
       sources,
       missing: listLeft(lacking),
@@ -110,7 +111,7 @@ async function listUndecided(
   const others = keys
     .filter((key) => ranges.keys.includes(key) || ranges.prefixes.some((prefix) => key.startsWith(prefix)))
     .filter((key) => !named.has(key) && isIncluded(scope, key))
-    .sort(compareKeys);
+    .sort(compareTexts);
   const present = (found.leaving.length > 0 ? [] : others).map((key) => ({ key, revision: 0 }));
   const existing = await readStoredMap(present, reads, signal, { keysOnly: true });
   return others.filter((key) => !existing.has(key)).map((key) => ({ key, revision: found.revisionOf(key) }));

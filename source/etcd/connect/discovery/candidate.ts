@@ -1,7 +1,7 @@
 import type { HostFiles } from '../../../host/host-files.js';
 import type { MemberSetup } from '../../../host/launch.js';
 import type { Text } from '../../../messages/message.js';
-import type { HostEtcd, Installation, HostSqlStore } from '../../distributions/installation.js';
+import type { HostEtcd, HostSqlStore, Installation } from '../../distributions/installation.js';
 
 /** A client certificate for etcd and its key, as paths on the host. */
 export interface ClientPair {

@@ -8,7 +8,7 @@ import { isRenewalDue } from '../../../host/credentials/validity.js';
 import { dropIfUnread } from '../../../host/failed-reads.js';
 import { type HostFiles, hasAny } from '../../../host/host-files.js';
 import type { MemberSetup } from '../../../host/launch.js';
-import type { HostEtcd, Installation, HostSqlStore } from '../../distributions/installation.js';
+import type { HostEtcd, HostSqlStore, Installation } from '../../distributions/installation.js';
 import { controlPlaneOf } from '../../distributions/registry.js';
 import { ConnectionError } from '../connection-error.js';
 import { parseSocketUrl } from '../endpoint.js';
@@ -16,7 +16,12 @@ import type { ConnectionFlagName } from '../flags.js';
 import type { Candidate, DiscoveryPlace } from './candidate.js';
 import { type ClientChoice, chooseClient, findPairProblems } from './choose-client-certificate.js';
 import { chooseServer, type ServerChoice } from './choose-server.js';
-import { type CertificateFiles, type DiskCertificate, type DiskProblem, readDiskCertificates } from './disk-certificates.js';
+import {
+  type CertificateFiles,
+  type DiskCertificate,
+  type DiskProblem,
+  readDiskCertificates,
+} from './disk-certificates.js';
 import { probePlace } from './forced-cluster.js';
 import { findFirst, ignoreUnreadable } from './optional-files.js';
 import { apiServer } from './places/api-server.js';

@@ -1,7 +1,7 @@
-import { type K0s, describeK0sJoin, describeK0sRecovery, usualK0sUnit } from '../procedures/k0s.js';
 import type { Distribution } from '../distribution.js';
+import { describeK0sJoin, describeK0sRecovery, type K0s, usualK0sUnit } from '../procedures/k0s.js';
 import { toWord } from '../procedures/script.js';
-import { superviseProgram, observeUnit } from '../supervisors/unit.js';
+import { observeUnit, superviseProgram } from '../supervisors/unit.js';
 
 export function defineK0s(installation: K0s): Distribution {
   const { unit = usualK0sUnit, unitFlags } = installation;

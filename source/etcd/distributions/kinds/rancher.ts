@@ -1,9 +1,14 @@
 import type { Distribution } from '../distribution.js';
-import { describeRancherJoin, describeRancherRecovery, endRke2Containers, formatRancherRenewal, type RancherInstallation } from '../procedures/rancher.js';
+import {
+  describeRancherJoin,
+  describeRancherRecovery,
+  endRke2Containers,
+  formatRancherRenewal,
+  type RancherInstallation,
+} from '../procedures/rancher.js';
 import { toWord } from '../procedures/script.js';
-import { superviseProgram, observeUnit } from '../supervisors/unit.js';
 import { observePod } from '../supervisors/static-pod.js';
-
+import { observeUnit, superviseProgram } from '../supervisors/unit.js';
 
 export const usualRancherUnits = { k3s: 'k3s', rke2: 'rke2-server' };
 

@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import { safeText } from '../../../base/text/safe-text.js';
-import { message } from '../../../messages/message.js';
+import { message, type Text } from '../../../messages/message.js';
 import { comment, type Script } from '../../../messages/script.js';
 import { withoutCluster } from '../../../messages/typed-command.js';
 import type { MemberAddress } from '../etcd-settings.js';
@@ -46,7 +46,10 @@ const copyData = (member: MemberAddress): string =>
   `${talosctl(member)} cp /var/lib/etcd ${newDirectory(`etcd-${peerAddressOf(member)}`)}`;
 
 /** `talosctl cp` puts a file into the target directory, but only the contents of a directory. */
-function fetchSource({ survivor, hasQuorum, salvage }: LostQuorum, source: string): Parameters<typeof chain> {
+function fetchSource(
+  { survivor, hasQuorum, salvage }: LostQuorum,
+  source: string,
+): readonly (Text | readonly Text[])[] {
   const copy = `${directory}/source`;
   const base = salvage?.base;
   const baseFlag = base === undefined ? '' : ` --backups ${directory}/base/${toWord(posix.basename(base))}`;

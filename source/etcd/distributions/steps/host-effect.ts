@@ -1,4 +1,3 @@
-
 /**
  * Something that a step does to this host. The plan runner derives the step's checks from it, so that no remedy
  * chooses its own. It is plain data, because the journal of a repair stores it.

@@ -1,9 +1,21 @@
 import { shellWord } from '../../../../node-core/shared/shell-word.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { type TypedCommand, hostCommand, shellCommand, type HostCommand } from '../../../messages/typed-command.js';
+import {
+  type HostCommand,
+  hostCommand,
+  shellCommand,
+  type TypedCommand,
+} from '../../../messages/typed-command.js';
 import { restartPods } from '../steps/pods.js';
 import type { Condition, RemedyStep } from '../steps/remedy-step.js';
-import { type SupervisedMember, type Supervisor, findLogOutput, starting, stopping, noSteps } from './supervisor.js';
+import {
+  findLogOutput,
+  noSteps,
+  type SupervisedMember,
+  type Supervisor,
+  starting,
+  stopping,
+} from './supervisor.js';
 
 export const reloadUnits: RemedyStep = {
   text: 'Reload the units',

@@ -3,10 +3,10 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { findProxy } from '../../../../source/etcd/s3/agent.js';
+import type { StoreSettings } from '../../../../source/etcd/s3/bucket.js';
 import { findCredentials } from '../../../../source/etcd/s3/credentials.js';
 import { parseS3Url } from '../../../../source/etcd/s3/location.js';
 import { readProfile } from '../../../../source/etcd/s3/profile.js';
-import type { StoreSettings } from '../../../../source/etcd/s3/bucket.js';
 import { findTarget, locateBucket } from '../../../../source/etcd/s3/target.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 

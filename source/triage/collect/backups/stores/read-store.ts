@@ -1,5 +1,9 @@
 import { NoUploadError } from '../../../../etcd/backup-store/host-stores.js';
-import { isBackupName, listStoredDirectory, type StoredBackup } from '../../../../etcd/backup-store/list-backups.js';
+import {
+  isBackupName,
+  listStoredDirectory,
+  type StoredBackup,
+} from '../../../../etcd/backup-store/list-backups.js';
 import { openStore } from '../../../../etcd/backup-store/open-store.js';
 import type { Environment } from '../../../../etcd/connect/flags.js';
 import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
@@ -10,7 +14,13 @@ import { S3Error } from '../../../../etcd/s3/s3-error.js';
 import { findUsualInterval, managerFile } from '../../../../etcd/snapshots/list-snapshots.js';
 import { isFutureDated } from '../../../../etcd/snapshots/retention.js';
 import { openHost } from '../../../../host/host-files.js';
-import { controlFiles, findSeries, type StoreContents, type UploadedBackup, uploadMs } from '../../../evidence/backups/stores.js';
+import {
+  controlFiles,
+  findSeries,
+  type StoreContents,
+  type UploadedBackup,
+  uploadMs,
+} from '../../../evidence/backups/stores.js';
 import type { EarlierCheck } from '../../../evidence/data-directories/earlier-data.js';
 import { type BackupOwner, findScheduledDirectory, isOwnBackup } from '../backup-directories.js';
 import { findGoodBackup } from './find-good-backup.js';
