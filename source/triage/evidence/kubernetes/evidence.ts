@@ -11,6 +11,7 @@ import type { Firewall } from '../network/firewall.js';
 import type { MoveObstacle } from '../network/move.js';
 import type { StartCause } from '../start/cause.js';
 import type { EndpointEvidence } from './endpoint/evidence.js';
+import type { KubeadmNode } from './kubeadm-node.js';
 import type { ClusterConfiguration, ControlPlanePod, HostUpgrade } from './upgrade/evidence.js';
 
 /**
@@ -618,35 +619,6 @@ export type HostEvidence = Installation & {
   /** Missing unless kubeadm has set up this host. */
   readonly node?: KubeadmNode | undefined;
 };
-
-export interface ApiEndpoint {
-  /** An IP address, without brackets. */
-  readonly address: string;
-  readonly port: number;
-}
-
-/**
- * The settings of this node that kubeadm would otherwise guess when it writes a file again. Each is undefined if no
- * file has it.
- */
-export interface KubeadmNode {
-  /** The node's name in the kubelet's certificate. */
-  readonly name: string | undefined;
-  readonly hostname?: string | undefined;
-  /** True if the kubelet is known to take the hostname as the name of its Node. */
-  readonly usesHostname?: boolean;
-  readonly apiEndpoint: ApiEndpoint | undefined;
-  /** The URL at which the kubelet reaches the API. */
-  readonly kubeletServer: string | undefined;
-  /** True when this host can sign certificates. */
-  readonly hasAuthorityKey: boolean;
-  /** The values of flags. The first two are directories. */
-  readonly paths?: {
-    readonly certificates: string;
-    readonly kubeletCertificates: string | undefined;
-    readonly kubeletConfiguration: string | undefined;
-  };
-}
 
 /** A part of the control plane that the kubelet of this host runs. */
 export interface StaticPodEvidence {

@@ -1,6 +1,6 @@
 import type { PlannedMount } from '../../../host/mount-tables.js';
 import type { ConfigurationDetails } from '../configuration/details.js';
-import type { KubeadmNode } from '../kubernetes/evidence.js';
+import type { KubeadmNode } from '../kubernetes/kubeadm-node.js';
 import type { OwnCalls } from '../peers/evidence.js';
 
 /** What a probe has found about a cause, as far as the advice needs it. */

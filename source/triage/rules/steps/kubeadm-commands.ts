@@ -16,7 +16,7 @@ import {
 import { directoryOf } from '../../../host/shell-words.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand, shellCommand } from '../../../messages/typed-command.js';
-import type { KubeadmNode } from '../../evidence/kubernetes/evidence.js';
+import type { KubeadmNode } from '../../evidence/kubernetes/kubeadm-node.js';
 import type { Advice } from '../../result/finding.js';
 import { addNote, buildStep, joinAdvice } from '../advice.js';
 import { showObjects } from './view-commands.js';

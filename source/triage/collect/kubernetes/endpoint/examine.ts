@@ -15,11 +15,8 @@ import { isLocal } from '../../../../host/network/local-address.js';
 import { scaleTimeout } from '../../../../host/probe-budget.js';
 import type { EndpointEvidence, EndpointOutage } from '../../../evidence/kubernetes/endpoint/evidence.js';
 import { listKubeconfigsFor } from '../../../evidence/kubernetes/endpoint/state.js';
-import type {
-  ApiEndpoint,
-  KubeconfigEvidence,
-  KubernetesEvidence,
-} from '../../../evidence/kubernetes/evidence.js';
+import type { KubeconfigEvidence, KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+import type { ApiEndpoint } from '../../../evidence/kubernetes/kubeadm-node.js';
 import { findSilentNodes } from '../../../evidence/kubernetes/node-lifecycle.js';
 import { type ApiAccess, readApiAccess } from '../host/api-server/access.js';
 import { getAuthorized, isDenied } from '../host/api-server/readiness.js';

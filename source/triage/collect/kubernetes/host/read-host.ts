@@ -20,12 +20,8 @@ import { describeRunEnd } from '../../../../host/logs/run-end.js';
 import { isLoopback } from '../../../../host/network/address-syntax.js';
 import { readLoadedState } from '../../../../host/systemd/loaded-state.js';
 import { readUnitSources } from '../../../../host/systemd/read-unit.js';
-import type {
-  ApiEndpoint,
-  ComponentUnit,
-  HostEvidence,
-  KubeadmNode,
-} from '../../../evidence/kubernetes/evidence.js';
+import type { ComponentUnit, HostEvidence } from '../../../evidence/kubernetes/evidence.js';
+import type { ApiEndpoint, KubeadmNode } from '../../../evidence/kubernetes/kubeadm-node.js';
 import { readHostCertificates } from './certificates.js';
 import { describeService, type HostProgram } from './manifest-program.js';
 import { readStaticPods } from './static-pods.js';

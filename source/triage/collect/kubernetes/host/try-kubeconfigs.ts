@@ -14,11 +14,8 @@ import { dropKubernetesIfUnread } from '../../../../host/failed-reads.js';
 import { HostReader } from '../../../../host/host-reader.js';
 import { findKubeletKubeconfig } from '../../../../host/kubelet/settings.js';
 import { hostOf } from '../../../../host/network/http-get.js';
-import type {
-  KubeadmNode,
-  KubeconfigEvidence,
-  KubeconfigUser,
-} from '../../../evidence/kubernetes/evidence.js';
+import type { KubeconfigEvidence, KubeconfigUser } from '../../../evidence/kubernetes/evidence.js';
+import type { KubeadmNode } from '../../../evidence/kubernetes/kubeadm-node.js';
 import { findKubeletFailure } from './api-server/kubelets.js';
 import { tryList } from './api-server/throttling.js';
 import { findFingerprints } from './certificates.js';

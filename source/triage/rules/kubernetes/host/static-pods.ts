@@ -6,12 +6,12 @@ import { findDownMember } from '../../../evidence/host/down-member.js';
 import { findClusterTime } from '../../../evidence/kubernetes/cluster-time.js';
 import { isEtcdOut } from '../../../evidence/kubernetes/etcd-outage.js';
 import type {
-  KubeadmNode,
   KubernetesEvidence,
   MissingFile,
   StaticPodEvidence,
 } from '../../../evidence/kubernetes/evidence.js';
 import { findComponent, isHostApiServerDown } from '../../../evidence/kubernetes/host-state.js';
+import type { KubeadmNode } from '../../../evidence/kubernetes/kubeadm-node.js';
 import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
 import { describeManifestDoubt, mayAdviseMove } from '../../../evidence/start/start-doubt.js';
 import type { Advice } from '../../../result/finding.js';

@@ -8,7 +8,8 @@ import { findFlagPath } from '../../../../../host/host-path.js';
 import type { HostReader } from '../../../../../host/host-reader.js';
 import { isWildcard } from '../../../../../host/network/address-syntax.js';
 import { hostOf } from '../../../../../host/network/http-get.js';
-import type { ApiEndpoint, HostEvidence } from '../../../../evidence/kubernetes/evidence.js';
+import type { HostEvidence } from '../../../../evidence/kubernetes/evidence.js';
+import type { ApiEndpoint } from '../../../../evidence/kubernetes/kubeadm-node.js';
 import type { HostProgram } from '../manifest-program.js';
 
 /** Holds private keys, so it is never a part of the evidence. */
