@@ -1,4 +1,6 @@
 import { InvariantError } from '../../base/errors/invariant-error.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { captureResult } from '../../etcd/client/capture-result.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
 import type { Text } from '../../messages/message.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
@@ -8,11 +10,12 @@ import { BatchChecks } from './effects/batch-checks.js';
 import { addNeededMetrics, type CheckPorts, deriveChecks, needsCluster } from './effects/derive-checks.js';
 import type { CheckBatch } from './effects/effect.js';
 import { isBack } from './membership-checks.js';
-import { failedChecks, type MaintenancePlan, type PlanStep } from './plan.js';
+import { failedChecks, isMemberRecovery, type MaintenancePlan, type PlanStep } from './plan.js';
 import { type ClusterChange, findDropReason, findReplacedCluster } from './same-cluster.js';
 import { listEffects, type StepEffect } from './step-kinds.js';
 
 export interface GatePorts extends CheckPorts {
+  readonly client: CheckPorts['client'] & Pick<EtcdClient, 'checkHistory'>;
   /** The connection to the cluster that the plan changes. Results and audit lines are rendered with it. */
   readonly commandFlags: CommandFlags;
   /** Probes the cluster again. */
@@ -120,6 +123,17 @@ export class StepGate {
     if (failed !== undefined) {
       return { kind: failed.isFinal === true ? 'final' : 'transient', text: failed.text };
     }
-    return findReplacedCluster(this.#plan, step, evidence, context);
+    return (await findReplacedCluster(this.#plan, step, evidence, context)) ?? this.#awaitHistoryCheck(step);
+  }
+
+  /** An unknown history drops a plan only until its first step, so the client's check must end before that step. */
+  async #awaitHistoryCheck(step: PlanStep): Promise<StepObstacle | undefined> {
+    if (step !== this.#plan.steps[0] || isMemberRecovery(this.#plan)) {
+      return undefined;
+    }
+    const checked = await captureResult(this.#ports.client.checkHistory(this.#stop));
+    return checked.known
+      ? undefined
+      : transient(`the history was not checked after a reconnection: ${checked.why.message}`);
   }
 }

@@ -274,6 +274,11 @@ export interface EtcdClient {
    * While there is a listener, changes wait for that check, and fail if it finds a break.
    */
   onDiscontinuity(listener: (found: Discontinuity) => void): () => void;
+  /**
+   * Resolves when those listeners know whether the present connection continues the history.
+   * @throws EtcdError if that cannot be decided now
+   */
+  checkHistory(signal: AbortSignal): Promise<void>;
   /** The last writes that this client has seen, also after `close`. A later client can recognize the history by them. */
   listSeenWrites(): readonly SeenWrite[];
   /** Sends a request only the first time on each connection. */

@@ -176,6 +176,7 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
     },
     onConnection: (listener) => pool.onConnection(listener),
     onDiscontinuity: (listener) => continuity.listen(listener),
+    checkHistory: (signal) => continuity.checkForListeners(signal),
     listSeenWrites: () => continuity.listSeenWrites(),
     readCapabilities: (callOptions = {}) =>
       caller.call(

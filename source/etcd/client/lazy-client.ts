@@ -116,6 +116,10 @@ class LazyClient implements EtcdClient {
     return (await this.#ready()).readCapabilities(...parameters);
   }
 
+  async checkHistory(signal: AbortSignal) {
+    return (await this.#ready()).checkHistory(signal);
+  }
+
   async confirmRead(...parameters: Parameters<EtcdClient['confirmRead']>) {
     return (await this.#ready()).confirmRead(...parameters);
   }

@@ -101,6 +101,7 @@ export class FakeClient implements EtcdClient {
   }
 
   readonly listSeenWrites = () => [];
+  readonly checkHistory = async () => {};
 
   onDiscontinuity(listener: (found: Discontinuity) => void): () => void {
     this.#historyListeners.add(listener);

@@ -89,6 +89,15 @@ export class Continuity {
     return this.#parts.isOff || this.#isProven(at) ? undefined : this.#queueCheck(at, false);
   }
 
+  async checkForListeners(signal: AbortSignal): Promise<void> {
+    const failure =
+      this.#listeners.size > 0 ? await this.check(await this.#parts.pool.pick({ signal })) : undefined;
+    // A user may be allowed to write keys, but not to read them.
+    if (failure !== undefined && !isAccessRefusal(failure)) {
+      throw failure;
+    }
+  }
+
   /**
    * Prepares the proof for the watches of a checked connection, which may see no write before it is lost.
    * @param isProxy true for a gRPC proxy. It hides its own reconnections, so the check repeats while the revision rises

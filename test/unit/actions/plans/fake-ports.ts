@@ -74,6 +74,7 @@ function fakeClient(
     Promise.reject(new EtcdError('unimplemented', 'The script does not answer this.', ''));
   return {
     commandTimeoutMs: 5_000,
+    checkHistory: async () => {},
     metricsPage: refuse,
     watch: () => assert.fail('The script has no watch.'),
     openBulkConnection: refuse,

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { AuditError } from '../../../../source/actions/plans/audit.js';
 import { planCompact } from '../../../../source/actions/plans/compact-plan.js';
 import { planDefragment } from '../../../../source/actions/plans/defragment-plan.js';
@@ -58,6 +59,27 @@ test('members are defragmented one after the other, leadership moves before the 
     'defragment https://10.0.0.241:2379',
     'audit',
   ]);
+});
+
+test('the first step waits for a slow check of the history, which may drop the plan', async () => {
+  const ports = fakePorts({ probes: [three(1)] });
+  const stop = new AbortController();
+  const checkHistory = async () => {
+    await setImmediate();
+    stop.abort(new PlanDroppedError({ kind: 'unknown', reason: 'compacted', seenRevision: 9, revision: 12 }));
+  };
+  const client = { ...ports.client, checkHistory };
+  const result = await runPlan(defragmentPlan(three(1)), { ...ports, client }, stop.signal, ignore);
+  assert.deepEqual([result.isUnproven, ports.calls], [true, ['audit', 'audit']]);
+});
+
+test('no step starts while the history cannot be checked', async () => {
+  const ports = fakePorts({ probes: [three(1)] });
+  const checkHistory = () => Promise.reject(new EtcdError('timeout', 'No response.', 'timeout'));
+  const client = { ...ports.client, checkHistory };
+  const result = await runPlan(defragmentPlan(three(1)), { ...ports, client }, never, ignore);
+  assert.match(result.message, /^stopped before step 1: the history was not checked/u);
+  assert.deepEqual(result.steps, []);
 });
 
 test('leadership that has moved by itself is not moved again', async () => {
