@@ -126,7 +126,6 @@ module.exports = {
       { path: '^source/triage/(collect|evidence)/' },
       {
         path: '^source/(messages/(message|typed-command)\\.ts$|etcd/distributions/(steps/|procedures/|printed-steps))',
-        pathNot: '/steps/key-check\\.ts$',
       },
     ),
     forbid(

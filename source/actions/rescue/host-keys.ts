@@ -1,5 +1,5 @@
 import type { EtcdClient } from '../../etcd/client/api.js';
-import type { KeyCheck } from '../../etcd/distributions/steps/host-effect.js';
+import type { KeyCheck } from '../../etcd/distributions/key-check.js';
 import { openHost } from '../../host/host-files.js';
 import { openKeyring } from '../../kubernetes/encryption/open-keyring.js';
 import { checkKeys } from '../../triage/probe-backups.js';

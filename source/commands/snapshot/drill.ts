@@ -2,7 +2,7 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { duration, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import type { KeyCheck } from '../../etcd/distributions/steps/host-effect.js';
+import type { KeyCheck } from '../../etcd/distributions/key-check.js';
 import { WriteError } from '../../etcd/files/write-guard.js';
 import { ArchiveError, DamagedFileError } from '../../etcd/snapshots/errors.js';
 import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';

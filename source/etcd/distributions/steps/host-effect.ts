@@ -1,3 +1,5 @@
+import type { KeyCheck } from '../key-check.js';
+
 /**
  * Something that a step does to this host. The plan runner derives the step's checks from it, so that no remedy
  * chooses its own. It is plain data, because the journal of a repair stores it.
@@ -63,15 +65,4 @@ export interface IssuedCertificate {
   /** The profile of the existing certificate, which the new certificate should keep. */
   readonly before: CertificateProfile;
   readonly after: CertificateProfile;
-}
-
-/** Says whether an API server could decrypt the values of a backup with the available encryption keys. */
-export interface KeyCheck {
-  readonly result: 'plain' | 'readable' | 'unreadable' | 'unknown';
-  /** The reasons for the result, as parts of a sentence. */
-  readonly details: readonly string[];
-  /** Set if values are encrypted, and this host's API server has no usable EncryptionConfiguration. */
-  readonly lacksConfiguration?: boolean;
-  /** Set if only a part of the values was read, and that part is plain and readable. */
-  readonly seemsPlain?: boolean;
 }

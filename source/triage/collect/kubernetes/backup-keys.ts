@@ -2,7 +2,7 @@ import { explainError } from '../../../base/errors/explain-error.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
-import type { KeyCheck } from '../../../etcd/distributions/steps/host-effect.js';
+import type { KeyCheck } from '../../../etcd/distributions/key-check.js';
 import { isPlain, isReadWhole, sumCounts } from '../../../keyspace/storage/kind-storage.js';
 import { type SurveyTask, surveyFile } from '../../../keyspace/storage/survey-file.js';
 import type { Keyring } from '../../../kubernetes/encryption/keyring.js';

@@ -1,4 +1,4 @@
-import type { KeyCheck } from '../../../../etcd/distributions/steps/host-effect.js';
+import type { KeyCheck } from '../../../../etcd/distributions/key-check.js';
 import { findAbsentMounts } from '../../../../host/absent-mounts.js';
 import { message } from '../../../../messages/message.js';
 import { onExamined } from '../../../../messages/typed-command.js';

@@ -3,7 +3,8 @@
 import { mkdir, utimes } from 'node:fs/promises';
 import type { TestContext } from 'node:test';
 import { findMember } from '../../../../../../source/etcd/connect/discovery/discover.js';
-import type { HostEffect, KeyCheck } from '../../../../../../source/etcd/distributions/steps/host-effect.js';
+import type { KeyCheck } from '../../../../../../source/etcd/distributions/key-check.js';
+import type { HostEffect } from '../../../../../../source/etcd/distributions/steps/host-effect.js';
 import { machineHostFiles } from '../../../../../../source/host/host-files.js';
 import { collectGaps } from '../../../../../../source/host/probe-budget.js';
 import { writeDatabase } from '../../../../../support/hosts/mirror-pods.js';
