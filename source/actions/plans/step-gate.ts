@@ -118,12 +118,16 @@ export class StepGate {
     if (evidence.clusterId !== this.#plan.clusterId) {
       return transient('another cluster responds, not the one that was planned for');
     }
+    const unchecked = await this.#awaitHistoryCheck(step);
+    if (unchecked !== undefined) {
+      return unchecked;
+    }
     const context = { ...this.#ports, signal: this.#stop, evidence, moment: 'step' } as const;
     const [failed] = failedChecks(await deriveChecks(context, effects));
     if (failed !== undefined) {
       return { kind: failed.isFinal === true ? 'final' : 'transient', text: failed.text };
     }
-    return (await findReplacedCluster(this.#plan, step, evidence, context)) ?? this.#awaitHistoryCheck(step);
+    return findReplacedCluster(this.#plan, step, evidence, context);
   }
 
   /** An unknown history drops a plan only until its first step, so the client's check must end before that step. */
