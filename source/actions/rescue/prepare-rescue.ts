@@ -452,7 +452,10 @@ function createRescueStep(
         // A cluster that was seeded from another one continues neither that one nor this host's.
         result &&
           origin?.isOtherCluster !== true &&
-          recordRescue({ clusterId: result.clusterId, ...rescue }, ports.environment),
+          recordRescue(
+            { clusterId: result.clusterId, firstRevision: result.revision, ...rescue },
+            ports.environment,
+          ),
       ]);
       return report.status === 'fulfilled'
         ? report.value

@@ -266,7 +266,8 @@ function describeLoss(
 ): string | undefined {
   // A partial salvage has a revision above all that it may have had, and its first keys may be long out of date.
   const isPartial = data.salvage?.isComplete === false;
-  const own = isPartial ? { ...data, revision: situation.member.stored?.revision ?? 0 } : data;
+  const revision = isPartial ? (situation.member.stored?.revision ?? 0) : data.revision;
+  const own = { ...data, revision: relation.unbumpedRevision ?? revision };
   const isOther = situation.member.stored?.clusterId !== evidence.clusterId;
   const rescued = isOther ? findRescuedRevision(evidence.clusterId) : undefined;
   if (rescued !== undefined && own.revision > rescued) {

@@ -2,7 +2,12 @@
 
 import { findRescuedRevision } from '../../../node-core/formats/membership/rescued-cluster.js';
 import { sharesUrl } from '../../etcd/connect/members/member-urls.js';
-import { type ClusterIdentity, compareClusters, type Rescue } from '../../etcd/identity/compare-clusters.js';
+import {
+  type ClusterIdentity,
+  compareClusters,
+  findUnusedRescue,
+  type Rescue,
+} from '../../etcd/identity/compare-clusters.js';
 import { compareMembers } from '../../etcd/identity/compare-members.js';
 import { explainOtherCluster } from '../../etcd/identity/other-cluster.js';
 import type { LocalMember } from './local-member.js';
@@ -17,6 +22,8 @@ export interface RejoinRelation {
   readonly isUnproven: boolean;
   /** True if the cluster has a member that this host's files name. */
   readonly hasKnownMember: boolean;
+  /** Set if the member was rescued, and has taken no write since: the revision of its data without the bump. */
+  readonly unbumpedRevision?: number | undefined;
 }
 
 interface Sides {
@@ -29,9 +36,11 @@ interface Sides {
 }
 
 export function relateToCluster(
-  { member, own, cluster, isNamed, isDamaged }: Sides,
+  { member, own: stored, cluster, isNamed, isDamaged }: Sides,
   rescues: readonly Rescue[],
 ): RejoinRelation {
+  const unused = isDamaged ? undefined : findUnusedRescue(stored, rescues);
+  const own = unused === undefined ? stored : describeSource(stored, unused);
   const { relation, reason, conflictRevision } = compareClusters(own, cluster, rescues);
   const { sharesPeerUrl, hasDefaultUrl } = compareMembers(own, cluster);
   const knowsNoCluster =
@@ -50,5 +59,12 @@ export function relateToCluster(
     isUnproven:
       relation === 'unknown' && (own.history?.puts.length ?? 0) > 0 && cluster.history !== undefined,
     hasKnownMember: sharesPeerUrl && !hasDefaultUrl,
+    unbumpedRevision: unused?.revision,
   };
+}
+
+/** Returns the identity that the data had before its rescue. Its sample says nothing about later revisions. */
+function describeSource({ history }: ClusterIdentity, { previous, revision }: Rescue): ClusterIdentity {
+  const puts = history?.puts.map((put) => ({ ...put, validUntil: Math.min(put.validUntil, revision) }));
+  return { ...previous, revision, history: puts && { puts, listings: [], spans: [] } };
 }

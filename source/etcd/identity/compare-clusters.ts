@@ -27,6 +27,8 @@ export interface Rescue {
   readonly clusterId: bigint;
   /** The revision of its source, before any bump. */
   readonly revision: number;
+  /** The revision with which the new cluster begins, after any bump. Records before 0.6.0 lack it. */
+  readonly firstRevision?: number | undefined;
   /** The cluster whose data it continues. */
   readonly previous: {
     readonly clusterId: bigint | undefined;
@@ -37,6 +39,16 @@ export interface Rescue {
   /** Wall time in milliseconds. */
   readonly atMs: number;
 }
+
+/** Finds the rescue that has made this data, if the data has taken no write since. It then still equals its source. */
+export const findUnusedRescue = (
+  data: Pick<ClusterIdentity, 'clusterId' | 'revision'>,
+  rescues: readonly Rescue[],
+): Rescue | undefined =>
+  rescues.find(
+    ({ clusterId, firstRevision }) =>
+      clusterId === data.clusterId && firstRevision !== undefined && firstRevision === data.revision,
+  );
 
 export interface Comparison {
   /**

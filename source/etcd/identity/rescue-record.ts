@@ -56,7 +56,7 @@ const parseMembers = (value: unknown) =>
 
 function parseRescue(value: unknown): Rescue | undefined {
   const fields = parseFields(value);
-  const { revision, atMs } = fields;
+  const { revision, firstRevision, atMs } = fields;
   const clusterId = parseHexId(fields['clusterId']);
   const previous = parseFields(fields['previous']);
   const [members, removed] = [parseMembers(previous['members']), parseMembers(fields['removed'])];
@@ -67,6 +67,7 @@ function parseRescue(value: unknown): Rescue | undefined {
         revision,
         atMs,
         previous: { clusterId: parseHexId(previous['clusterId']), members },
+        ...(typeof firstRevision === 'number' && { firstRevision }),
         ...(removed.length > 0 && { removed }),
       };
 }

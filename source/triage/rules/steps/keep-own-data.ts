@@ -17,5 +17,5 @@ export function describeWrongClusterRisk(evidence: ClusterEvidence): string | un
   const rescued = findRescuedRevision(describeOwnSide(evidence).clusterId);
   return rescued === undefined
     ? 'That cluster has no keys. If nobody has rebuilt it on purpose, it was bootstrapped by accident: stop it, and start the member of this host.'
-    : `This host’s member was rescued at revision ${formatNumber(rescued)}, and that cluster lacks the writes that were made here since the rescue. To keep them, ${keepOwnDataSteps}.`;
+    : `This host’s member was rescued at revision ${formatNumber(rescued)}, and that cluster lacks any writes that were made here since the rescue. To keep them, ${keepOwnDataSteps}.`;
 }
