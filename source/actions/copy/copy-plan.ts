@@ -62,7 +62,8 @@ export function planCopy(facts: CopyFacts, perform: CopyStep['perform']): PlanRe
         ...(facts.isKubernetes ? kubernetesCautions : []),
       ],
       undo: `${describeUndo(facts, confirmation)} The source is only read.`,
-      ...(facts.target.earlier?.isOfSource === true &&
+      // A busy source that has begun again soon passes the revision of the mark, and then looks like a twin.
+      ...((facts.target.earlier?.isOfSource || facts.target.earlier?.isSourceBroken) &&
         findAccident(facts) !== undefined && { next: describeWayBack(facts, evidence.clusterId) }),
       confirmation,
       clusterId: evidence.clusterId,

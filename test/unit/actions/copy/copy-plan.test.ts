@@ -80,6 +80,13 @@ test('a copy is refused where it would harm the target', async () => {
   );
 });
 
+test('the way back is printed for a source that has begun again, also once it looks like a twin', () => {
+  const lost = { ...empty, equal: 3, onlyOnTarget: 57, lost: 57, example: '/a/x' };
+  const hasWayBack = (change: Partial<typeof earlier>) =>
+    plan({ target: { ...lost, earlier: { ...earlier, isOfSource: false, ...change } } }).next !== undefined;
+  assert.deepEqual([{ isOfSource: true }, { isSourceBroken: true }, {}].map(hasWayBack), [true, true, false]);
+});
+
 test('--replace does not let a source that lost its data empty the target', async () => {
   const most = { ...empty, equal: 3, onlyOnTarget: 57, lost: 57, example: '/a/x' };
   const cases: readonly (readonly [RegExp, Partial<CopyFacts>])[] = [
