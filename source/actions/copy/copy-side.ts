@@ -12,7 +12,7 @@ export interface CopySide {
   readonly prefix: ByteString;
 }
 
-export function rangeOf({ prefix }: Pick<CopySide, 'prefix'>) {
+export function rangeOf({ prefix }: Pick<CopySide, 'prefix'>): Record<'key' | 'rangeEnd', Uint8Array> {
   return { key: rangeStart(prefix), rangeEnd: rangeEnd(prefixEnd(prefix)) };
 }
 

@@ -108,7 +108,11 @@ export class KeysAtRevision implements PastKeys {
     );
   }
 
-  readKeys(keys: readonly ByteString[], signal: AbortSignal, options?: KeyOptions) {
+  readKeys(
+    keys: readonly ByteString[],
+    signal: AbortSignal,
+    options?: KeyOptions,
+  ): AsyncIterable<readonly StoredKey[]> {
     const { revision } = this;
     return readStoredKeys(
       keys.map((key) => ({ key, revision })),

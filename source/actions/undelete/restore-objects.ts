@@ -150,7 +150,13 @@ const namespaceOf = ({ object }: FoundObject): string | readonly never[] =>
   (object.objectKind === 'Namespace' ? object.name : object.namespace) || [];
 
 /** Says whether a key holds an object of an API server, the server's own data, or neither. */
-export function findKeeper({ key, content }: { key: ByteString; content: Uint8Array | undefined }) {
+export function findKeeper({
+  key,
+  content,
+}: {
+  key: ByteString;
+  content: Uint8Array | undefined;
+}): 'nobody' | 'object' | 'server' {
   if (!isRegistryKey(key, content)) {
     return 'nobody';
   }

@@ -1,4 +1,5 @@
 import { planDefragment } from '../../actions/plans/defragment-plan.js';
+import type { PlanResult } from '../../actions/plans/plan.js';
 import { collectHostEvidence } from '../../actions/prepare/prepare-plan.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { type Command, type Invocation, parseTextFlag, UsageError } from '../shared/command.js';
@@ -43,7 +44,11 @@ export const defragCommand: Command = {
   },
 };
 
-async function planMembers(client: EtcdClient, target: ConnectionTarget, { operands, io }: Invocation) {
+async function planMembers(
+  client: EtcdClient,
+  target: ConnectionTarget,
+  { operands, io }: Invocation,
+): Promise<PlanResult> {
   const [limits, evidence] = await Promise.all([
     client.auth.limits(),
     collectHostEvidence({ client, nowMs: io.now, signal: io.signal, readHost: target.readHost }),

@@ -41,7 +41,10 @@ export async function writeObject(requester: Requester, key: string, upload: Upl
   }
 }
 
-const withChecksum = (body: Uint8Array, headers: Request['headers'] = {}) => ({
+const withChecksum = (
+  body: Uint8Array,
+  headers: Request['headers'] = {},
+): Pick<Request, 'body' | 'headers'> => ({
   body,
   headers: { ...headers, 'Content-MD5': createHash('md5').update(body).digest('base64') },
 });

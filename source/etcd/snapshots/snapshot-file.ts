@@ -84,7 +84,7 @@ export function refuseForeignFormat(name: string, beginning: Uint8Array): void {
 export const refuseForeignFile = async (path: string): Promise<void> =>
   refuseForeignFormat(path, await readPadded(path, 0, formatBytes));
 
-export function measureDatabase(fileBytes: number) {
+export function measureDatabase(fileBytes: number): { hasHash: boolean; databaseBytes: number } {
   const hasHash = isHashedSize(fileBytes);
   return { hasHash, databaseBytes: hasHash ? fileBytes - hashBytes : fileBytes };
 }

@@ -14,7 +14,8 @@ import type { UndeletePorts } from '../ports.js';
 import { isMarkedObject, namespaceKey } from '../present-objects.js';
 import type { RestoreOptions } from '../restore-objects.js';
 import { type BackupValue, type Freshness, readBackupValues, type WantedValue } from './backup-values.js';
-import type { ChangeTally, LoggedPast, OlderSources } from './logged-past.js';
+import type { ChangeTally } from './change-tally.js';
+import type { LoggedPast, OlderSources } from './logged-past.js';
 
 type Found = Extract<FoundKeys, { kind: 'found' }>;
 
