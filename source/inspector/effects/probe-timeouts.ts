@@ -1,9 +1,9 @@
 /** A command repeats its examination with longer timeouts. The inspector gives them to its next probes. */
 
+import { retryTimeoutScale } from '../../host/close-gaps.js';
 import { collectGaps } from '../../host/probe-budget.js';
 import type { Examined } from '../../triage/result/diagnosis.js';
 import { listUnexplainedGaps } from '../../triage/result/gaps.js';
-import { retryTimeoutScale } from '../../host/close-gaps.js';
 import { isProblem } from '../../triage/result/severity.js';
 import { perSession } from './per-session.js';
 import type { Services } from './services.js';

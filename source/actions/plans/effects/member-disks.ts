@@ -5,7 +5,7 @@ import { readIds } from '../../../host/member-data/stored-ids.js';
 import { observe } from '../../../host/observe.js';
 import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, DiskEvidence } from '../../../triage/evidence/cluster/evidence.js';
-import { findMemberOnHost, changeLocal, findLocal } from '../../../triage/evidence/host/own-member.js';
+import { changeLocal, findLocal, findMemberOnHost } from '../../../triage/evidence/host/own-member.js';
 import type { ReadHost } from '../../../triage/probe.js';
 import { readDisks } from '../../../triage/probe-host.js';
 

@@ -5,7 +5,11 @@ import { type FileEdit, nameEdited } from '../../../actions/plans/file-edit.js';
 import type { RunResult } from '../../../actions/plans/run.js';
 import { distributionAdvice } from '../../../actions/recovery/steps.js';
 import { hasChoice } from '../../../actions/repair/choices.js';
-import { type ChosenRemedy, explainNoRemedy, explainNoRepair } from '../../../actions/repair/choose-remedy.js';
+import {
+  type ChosenRemedy,
+  explainNoRemedy,
+  explainNoRepair,
+} from '../../../actions/repair/choose-remedy.js';
 import { type EarlierRepair, type Journal, removeJournal } from '../../../actions/repair/journal.js';
 import type { Judgement } from '../../../actions/repair/judge-journal.js';
 import { locateCopy } from '../../../actions/repair/kept-files.js';
@@ -23,6 +27,7 @@ import type { CommandFlags } from '../../../messages/command-flags.js';
 import { renderText } from '../../../messages/render.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import { hasQuorum } from '../../../triage/evidence/cluster/quorum.js';
+import { findLocal } from '../../../triage/evidence/host/own-member.js';
 import { recordAwaitedMembers } from '../../../triage/probe-host.js';
 import { findingJson, optionJson } from '../../../triage/report/finding-json.js';
 import { listConsequences } from '../../../triage/result/consequences.js';
@@ -38,7 +43,6 @@ import { describeRunningPrograms } from './running-programs.js';
 import type { RepairSession } from './session.js';
 import { verifyRepair } from './verify.js';
 import { adviseWayBack } from './way-back.js';
-import { findLocal } from '../../../triage/evidence/host/own-member.js';
 
 interface Outcome extends Omit<RepairOutcome, 'copies'> {
   /** The problems that are left. */

@@ -1,8 +1,8 @@
 import type { MemberData } from '../../../host/member-data/member-data.js';
+import type { ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { findRespondingMembers, type RespondingMember } from '../cluster/responding-members.js';
 import type { ConfiguredMember } from '../configuration/member.js';
-import type { ProbeResult } from '../../../host/probe-result.js';
 
 /** The version to which the operator wants to go. */
 export interface Target {

@@ -2,15 +2,20 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { noChoices } from '../../../../source/actions/repair/choices.js';
-import { checkGaps, explainGaps, listRepairGaps, refuseGaps } from '../../../../source/actions/repair/gaps.js';
-import { machineHostFiles } from '../../../../source/host/host-files.js';
-import { collectGaps, type Gap } from '../../../../source/host/probe-budget.js';
+import {
+  checkGaps,
+  explainGaps,
+  listRepairGaps,
+  refuseGaps,
+} from '../../../../source/actions/repair/gaps.js';
 import { createMember } from '../../../../source/etcd/connect/members/merge-members.js';
+import { closeGaps } from '../../../../source/host/close-gaps.js';
+import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { observeOrDefault } from '../../../../source/host/observe.js';
+import { collectGaps, type Gap } from '../../../../source/host/probe-budget.js';
+import { buildProbeFailure } from '../../../../source/host/probe-result.js';
 import { noteSlowMembers } from '../../../../source/triage/collect/peers/slow-members.js';
 import { probeFormerMember } from '../../../../source/triage/collect/split-brain/probe-member.js';
-import { buildProbeFailure } from '../../../../source/host/probe-result.js';
-import { closeGaps } from '../../../../source/host/close-gaps.js';
 import type { LinkId } from '../../../../source/triage/result/links.js';
 import { reportUnknown, toFinding } from '../../../../source/triage/rules/rule.js';
 import { clusterOf, membersOf, silentMember } from '../../../support/triage/cluster-evidence.js';

@@ -102,7 +102,14 @@ test('after a switch, an undo needs the address, the id and the history of its c
   const writes = [{ key: '/a', createRevision: 8, modRevision: 8, version: 1, checksum: 1, validUntil: 8 }];
   const switchTo = (state: ActionsState, endpoint: string) =>
     selectNewest(at(carryLog(state, writes), endpoint));
-  const judged = { type: 'cluster-judged', judge: undefined, evidence, findings: [], chain: [], gaps: [] } as const;
+  const judged = {
+    type: 'cluster-judged',
+    judge: undefined,
+    evidence,
+    findings: [],
+    chain: [],
+    gaps: [],
+  } as const;
   const checked = (provenRevision?: number): ActionsEvent => ({
     type: 'history-checked',
     writes,
@@ -128,7 +135,14 @@ test('after a switch, an undo needs the address, the id and the history of its c
 });
 
 test('the space is measured when the pane is shown and after a reset, but not at rest', () => {
-  const judged: ActionsEvent = { type: 'cluster-judged', judge: undefined, evidence, findings: [], chain: [], gaps: [] };
+  const judged: ActionsEvent = {
+    type: 'cluster-judged',
+    judge: undefined,
+    evidence,
+    findings: [],
+    chain: [],
+    gaps: [],
+  };
   const shown: ActionsEvent = {
     type: 'space-shown',
     isShown: true,

@@ -6,7 +6,12 @@ import { findMemberSetup } from '../../../../etcd/connect/discovery/discover.js'
 import { distributionOf } from '../../../../etcd/distributions/registry.js';
 import { isExpired, validityOf } from '../../../../host/credentials/certificates.js';
 import { findCertificateDirectory } from '../../../../host/credentials/directory.js';
-import { type KubeadmCredential, listKubeadmCredentials, readCredential, type StoredCredential } from '../../../../host/credentials/inventory.js';
+import {
+  type KubeadmCredential,
+  listKubeadmCredentials,
+  readCredential,
+  type StoredCredential,
+} from '../../../../host/credentials/inventory.js';
 import { hasKey, isSameKey } from '../../../../host/credentials/keys.js';
 import { isRenewalDue } from '../../../../host/credentials/validity.js';
 import { HostReader } from '../../../../host/host-reader.js';
