@@ -73,7 +73,7 @@ describe('the watch effect', () => {
   });
 
   test('tells what happened before it began as such, and counts it in no rate', async () => {
-    const { client, open, log, events } = session();
+    const { client, open, log, events, kinds } = session();
     client.up();
     const asked: (number | undefined)[] = [];
     const watch = client.watch.bind(client);
@@ -82,9 +82,8 @@ describe('the watch effect', () => {
       return watch(options, listener);
     };
     open('', { revision: 3, newest: 9 });
-    await eventually('the watch', async () => asked.length > 0 || undefined);
+    await eventually('the watch', async () => kinds().includes('started') || undefined);
     assert.deepEqual(asked, [3]);
-    client.tell({ kind: 'created', revision: 2, endpoint: 'e' });
     const fresh = put('k', Uint8Array.of(2));
     if (fresh.kv !== undefined) {
       fresh.kv.modRevision = 10;
