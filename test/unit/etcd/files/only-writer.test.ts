@@ -19,8 +19,8 @@ const ownFiles = [
   'inspector/value/effects/editor.ts',
   'local/cluster/cluster.ts',
   'startup/program-files.ts',
-  'triage/host-probes/membership/known-clusters.ts',
-  'triage/host-probes/backups/stores/store-memory.ts',
+  'etcd/connect/members/known-clusters.ts',
+  'triage/collect/backups/stores/store-memory.ts',
 ];
 /** These write into the directory of a stopped member, under a plan that has checked its disk. */
 const repairs = ['prepare-rejoin', 'salvage-record', 'swap'].map((name) => `actions/rescue/${name}.ts`);

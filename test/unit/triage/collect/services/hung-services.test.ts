@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { findHungRuntime } from '../../../../../source/triage/collect/start/supervisor/kubelet.js';
+import { adviseOnCause } from '../../../../../source/triage/rules/start/correction.js';
 import { tree } from '../../../../support/hosts/searching.js';
 import { test } from '../../../../support/untimed-test.js';
 
@@ -14,6 +15,7 @@ test('a lost socket of cri-dockerd is repaired with the unit that the host has',
       [`${directory}/systemd/system/${unit}.service`]: '[Service]\nExecStart=/usr/bin/cri-dockerd\n',
     });
     const cause = await findHungRuntime(machineHostFiles(root), 'docker');
-    assert.ok(JSON.stringify(cause).includes(`["systemctl","restart","${unit}"]`), JSON.stringify(cause));
+    const advice = JSON.stringify(adviseOnCause(cause ?? assert.fail(), undefined));
+    assert.ok(advice.includes(`["systemctl","restart","${unit}"]`), advice);
   }
 });
