@@ -76,7 +76,7 @@ function cutError(message: string, shownText: string): string {
 /**
  * In a step, a path is abbreviated only after these words. Elsewhere it may be a value to set.
  */
-const placeWords = /\b(?:in|into|from|of|that|line|correct) $/iu;
+const placeWords = /\b(?:in|into|from|of|that|line|correct|kubelet reads) $/iu;
 
 /**
  * Returns a function that abbreviates each path after its first mention, unless the short form would be ambiguous. Call
