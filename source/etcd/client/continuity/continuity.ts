@@ -91,11 +91,18 @@ export class Continuity {
 
   async checkForListeners(signal: AbortSignal): Promise<void> {
     const failure =
-      this.#listeners.size > 0 ? await this.check(await this.#parts.pool.pick({ signal })) : undefined;
-    // A user may be allowed to write keys, but not to read them.
-    if (failure !== undefined && !isAccessRefusal(failure)) {
+      this.#listeners.size > 0
+        ? await this.#checkIfPermitted(await this.#parts.pool.pick({ signal }))
+        : undefined;
+    if (failure !== undefined) {
       throw failure;
     }
+  }
+
+  /** A user may be allowed to write keys, but not to read them. */
+  async #checkIfPermitted(at: ReadyEndpoint): Promise<EtcdError | undefined> {
+    const failure = await this.check(at);
+    return failure !== undefined && isAccessRefusal(failure) ? undefined : failure;
   }
 
   /**
@@ -126,7 +133,7 @@ export class Continuity {
   ): (at: ReadyEndpoint) => Promise<EtcdError | undefined> {
     const known = this.#lastBreak;
     return async (at) => {
-      const failure = this.#listeners.size > 0 ? await this.check(at) : undefined;
+      const failure = this.#listeners.size > 0 ? await this.#checkIfPermitted(at) : undefined;
       if (this.#lastBreak !== undefined && this.#lastBreak !== known) {
         const message = `${verb} was not sent to ${at.endpoint}, because ${describeDiscontinuity(this.#lastBreak)}.`;
         throw new EtcdError('other-cluster', message, 'broken history', at.endpoint);
@@ -134,8 +141,7 @@ export class Continuity {
       if (this.#lastFound?.kind === 'unknown') {
         await options.checkUnknownHistory?.(this.#lastFound);
       }
-      // A user may be allowed to write keys, but not to read them.
-      return failure !== undefined && isAccessRefusal(failure) ? undefined : failure;
+      return failure;
     };
   }
 
