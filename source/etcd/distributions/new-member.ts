@@ -155,10 +155,16 @@ function describeSettings(like: HostEtcd | undefined, settings: readonly Setting
       `Save these lines as ${place.file === undefined ? `an EnvironmentFile of ${launcher}` : safeText(place.file)}:`,
     ),
     ...(place.form === 'key' ? formatConfigFile : formatVariables)(settings).map(fileLine),
-    ...(unit === undefined
-      ? []
-      : [comment(message`Then enable the unit, and start it: ${hostCommand('systemctl', 'start', unit)}`)]),
+    ...(unit === undefined ? [] : [describeUnitStart(unit, settings)]),
   ];
+}
+
+/** The check is a part of the command, so that it runs as root too. Another user may not see the old data. */
+function describeUnitStart(unit: string, settings: readonly Setting[]): ScriptLine {
+  const script = [...checkEmpty(settings), `systemctl start ${toWord(unit)}`].join(' && ');
+  return comment(
+    message`Then enable the unit, and start it unless it has old data: ${hostCommand('sh', '-c', script)}`,
+  );
 }
 
 /** Writes the lines of an environment file, which systemd and a shell read alike. */

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { type TestContext, test } from 'node:test';
 import { parse } from 'yaml';
 import { findMember } from '../../../../source/etcd/connect/discovery/discover.js';
@@ -82,6 +83,19 @@ test('findings use the form of the host, unless they are about the command line'
     const finding = judgeCluster(withStartCause(evidence, cause)).find(({ code }) => code === id);
     assert.match(stepsText(finding?.next), expected);
   }
+});
+
+test('the printed start of a new member’s unit starts nothing on old data', async (t) => {
+  const { root } = await tree(t, { '/old/member/snap/db': '', '/empty/lost+found/x': '' });
+  const typeStart = async (directory: string) => {
+    const like = await findEtcd(t, withYaml, yaml.replace('/var/lib/etcd', `${root}/${directory}`));
+    const member = { name: 'm4', peerUrls: ['https://10.0.0.4:2380'], clientUrls: ['https://10.0.0.4:2379'] };
+    const lines = describeNewHost(like, { member, cluster: [], otherHost: '10.0.0.1', version: '3.5.21' });
+    const script =
+      /sh -c '(.*)'$/u.exec(printScript(lines, noCommandFlags).at(-1) ?? '')?.[1] ?? assert.fail();
+    return spawnSync('sh', ['-c', `systemctl() { echo "$@"; }; ${script}`], { encoding: 'utf8' }).stdout;
+  };
+  assert.deepEqual([await typeStart('old'), await typeStart('empty')], ['', 'start etcd\n']);
 });
 
 test('the text for a new member is a configuration file with the types of this host’s file, also under sudo', async (t) => {
