@@ -34,6 +34,13 @@ test('a command is for the host that its sentence names', () => {
   );
 });
 
+test('a start is typed together with its check', () => {
+  const start = "sudo sh -c 'test ! -e /var/lib/etcd/member && systemctl start etcd'";
+  assert.deepEqual(listHints(`  →  On the host of m3, start it unless it has old data: ${start}`), [
+    `m3: ${start}`,
+  ]);
+});
+
 test('prose, placeholders and an undo are not typed', () => {
   assert.deepEqual(
     listHints(

@@ -18,6 +18,7 @@ const flag = String.raw`(?:--(?:context|user|by|name) \w+|-[wou] \w+|--?[a-z](?:
 const namesWithOperand = `(?:(?:member|snapshot|lease) [a-z]+|move-leader|get|history)(?= ${operand}| --without-keys| --dir)`;
 const programs = [
   `etcdscope (?:${names}|${namesWithOperand})`,
+  "sh -c '[^']*'",
   'systemctl (?:--no-block )?[a-z-]+ (?:etcd|kubelet)(?:\\.service)?',
   'journalctl(?= -)',
   'crictl ps',
