@@ -1,21 +1,11 @@
 import { availableParallelism } from 'node:os';
-import { resolve } from 'node:path';
 import { campaignOptions } from '../../support/campaign-options.js';
-import { bundle } from '../../support/program/bundle.js';
+import { playCampaign } from './campaign.js';
 import { controlPlaneFaults } from './control-plane/faults/fault-list.js';
 import { choosePlan, describePlan } from './control-plane/plan.js';
 import { namedFaults } from './faults/fault-list.js';
-import {
-  defaultJobs,
-  findObstacle,
-  formatResult,
-  formatSituations,
-  type Game,
-  hasFailed,
-  runSeeds,
-} from './run-seeds.js';
+import { defaultJobs, type Game } from './run-seeds.js';
 import { chooseScenario, describeScenario } from './scenario.js';
-import type { Situation } from './transcript.js';
 
 const etcdGame: Game = {
   entry: new URL('play.ts', import.meta.url),
@@ -61,33 +51,4 @@ const options = campaignOptions({
     '--control-plane --seeds 30',
   ],
 });
-const obstacle = findObstacle();
-if (obstacle !== undefined) {
-  process.stderr.write(`${obstacle}\n`);
-  process.exit(1);
-}
-const seeds = Array.from({ length: options.count('seeds') }, (_, index) => options.count('seed') + index);
-const campaign = {
-  game,
-  program: resolve(options.text('program') ?? bundle),
-  fault: options.text('fault'),
-  jobs: options.count('jobs'),
-  isVerbose: options.has('verbose'),
-};
-const failures: string[] = [];
-const situations: Situation[] = [];
-await runSeeds(seeds, campaign, (seed, result) => {
-  process.stdout.write(`${formatResult(seed, result, campaign)}\n`);
-  situations.push(...result.situations);
-  if (hasFailed(result)) {
-    const reasons = result.violations.map(({ invariant }) => invariant).join(', ');
-    failures.push(`  seed ${seed}: ${reasons || 'the game itself failed'}\n`);
-  }
-});
-for (const line of formatSituations(situations)) {
-  process.stdout.write(`${line}\n`);
-}
-process.stdout.write(
-  `${seeds.length - failures.length} of ${seeds.length} seeds are clean\n${failures.join('')}`,
-);
-process.exitCode = failures.length > 0 ? 1 : 0;
+await playCampaign(game, options);

@@ -1,8 +1,5 @@
 /** Plays one seed: starts a cluster, causes the fault, waits for its effect, and judges triage. */
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { TriageResult } from '../../support/triage/run-triage.js';
 import type { Machine } from '../game-day/cluster.js';
@@ -25,14 +22,6 @@ const scenario = chooseScenario(seed, settings);
 const transcript = new Transcript<'right-cause'>();
 const machines: Machine[] = [];
 
-async function runOnHost(host: Host, script: string): Promise<{ code: number | null; output: string }> {
-  const child = spawn('nsenter', host.enter(['bash', '-c', `exec 2>&1\n${script}`]), {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  const [output] = await Promise.all([text(child.stdout), once(child, 'close')]);
-  return { code: child.exitCode, output };
-}
-
 /** Rejects if the fault has no effect, so that such a seed is never counted against triage's rules. */
 async function awaitEffect({ url, certificate }: Stage, { unit, minimum, measure }: Effect): Promise<void> {
   const first = await readMetrics(url, certificate);
@@ -49,7 +38,7 @@ async function awaitEffect({ url, certificate }: Stage, { unit, minimum, measure
 }
 
 async function checkTriage(host: Host, culprits: readonly string[]): Promise<void> {
-  const { code, output } = await runOnHost(host, 'etcdscope triage -w json 2>/dev/null');
+  const { code, output } = await host.capture('etcdscope triage -w json 2>/dev/null');
   const { findings } = JSON.parse(output) as TriageResult;
   const { isRight, reason } = judgeTriage({ code, findings }, scenario.fault.code, culprits);
   if (isRight) {
@@ -68,7 +57,7 @@ async function play(): Promise<readonly string[]> {
   }
   const script = settings.script ?? (settings.showsText ? 'etcdscope triage' : undefined);
   if (script !== undefined) {
-    const { code, output } = await runOnHost(stage.host, script);
+    const { code, output } = await stage.host.capture(script);
     transcript.lines.push(output.trimEnd());
     transcript.note(`exit code ${code}`);
   }

@@ -45,6 +45,7 @@ interface Responses {
   'cluster/member/add': { readonly member: ListedMember };
   'cluster/member/promote': object;
   'cluster/member/remove': object;
+  'cluster/member/update': object;
   'maintenance/alarm': { readonly alarms?: readonly object[] };
   'maintenance/status': { readonly leader?: string; readonly isLearner?: boolean };
   'maintenance/transfer-leadership': object;

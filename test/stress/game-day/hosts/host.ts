@@ -4,6 +4,7 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
@@ -60,6 +61,15 @@ export class Host {
   /** Rejects if a command of the script fails. */
   async run(script: string): Promise<void> {
     await execute('nsenter', this.enter(['bash', '-ec', script]));
+  }
+
+  /** Returns the exit code of a script, and all that it has printed. */
+  async capture(script: string): Promise<{ code: number | null; output: string }> {
+    const child = spawn('nsenter', this.enter(['bash', '-c', `exec 2>&1\n${script}`]), {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    });
+    const [output] = await Promise.all([text(child.stdout), once(child, 'close')]);
+    return { code: child.exitCode, output };
   }
 
   /** The path under which the game reaches a file of this host. */

@@ -3,8 +3,12 @@
 import type { ClientCertificate } from '../checks/gateway.js';
 import type { Host } from '../hosts/host.js';
 
-const directory = '/etc/etcd/pki';
-const [ca, cert, key] = [`${directory}/ca.crt`, `${directory}/member.crt`, `${directory}/member.key`];
+export const pkiDirectory = '/etc/etcd/pki';
+const [ca, cert, key] = [
+  `${pkiDirectory}/ca.crt`,
+  `${pkiDirectory}/member.crt`,
+  `${pkiDirectory}/member.key`,
+];
 
 /** The settings for clients. Peers have the same. */
 export const tlsSettings = {
@@ -22,11 +26,11 @@ export const readMemberCertificate = (host: Host): ClientCertificate => ({
 
 /** @param first the host that makes the authority */
 export async function issueCertificate(host: Host, first: Host): Promise<void> {
-  const caKey = `${directory}/ca.key`;
+  const caKey = `${pkiDirectory}/ca.key`;
   const request =
     'openssl req -config /dev/null -x509 -days 365 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256';
   if (host === first) {
-    await host.run(`mkdir -p ${directory}
+    await host.run(`mkdir -p ${pkiDirectory}
       ${request} -subj /CN=ca -keyout ${caKey} -out ${ca} -addext basicConstraints=critical,CA:true`);
   } else {
     host.write(ca, first.read(ca));
