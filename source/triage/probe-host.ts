@@ -14,6 +14,7 @@ export {
 export { surveyData } from './collect/data-directories/newer-data.js';
 export { readDisks } from './collect/disk/data-disk.js';
 export { recordAwaitedMembers } from './collect/membership/awaited-members.js';
+export { findBlockingRules } from './collect/network/blocking-rule.js';
 export { findMove, judgeMove } from './collect/network/judge-move.js';
 export { findResponsivePort } from './collect/peers/peer-path.js';
 export { examineStart } from './collect/start/examine-start.js';

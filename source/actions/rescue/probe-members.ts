@@ -14,12 +14,14 @@ import {
   readPeerCluster,
   readPeerRevision,
 } from '../../etcd/client/peer-port.js';
+import { locateUrl } from '../../etcd/client/route.js';
 import { sharesUrl } from '../../etcd/connect/members/member-urls.js';
 import { createMember } from '../../etcd/connect/members/merge-members.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
-import { isLoopbackUrl } from '../../host/network/address-syntax.js';
+import type { HostFiles } from '../../host/host-files.js';
+import { isLoopback, isLoopbackUrl } from '../../host/network/address-syntax.js';
 import { requestStatus } from '../../triage/probe.js';
-import { findResponsivePort } from '../../triage/probe-host.js';
+import { findBlockingRules, findResponsivePort } from '../../triage/probe-host.js';
 import { readClaim } from './cluster-claim.js';
 
 export interface CandidateMember extends KnownMember {
@@ -34,6 +36,8 @@ export interface ProbedMember {
   readonly port: PortState;
   /** True if its host is up behind a firewall, so that it may run unseen. */
   readonly isBlocked?: boolean;
+  /** The rule of this host's firewall that blocks its peer port. It may run unseen then too. */
+  readonly blockingRule?: string;
   /** Set if a rescue holds its peer port. Its etcd does not run then, so `port` is `closed`. */
   readonly claimant?: string | undefined;
   /** True if its open peer port says nothing, so that a stalled rescue may hold it. It counts as running. */
@@ -139,6 +143,29 @@ export async function probeMember(
     revision,
     ...((needsLogin || elsewhere.needsLogin) && { needsLogin: true }),
   };
+}
+
+/** Adds the rule to each member that this host's own firewall hides. A rule that rejects makes a port look closed. */
+export async function addBlockingRules(
+  members: readonly ProbedMember[],
+  host: HostFiles,
+  timeoutMs: number,
+): Promise<readonly ProbedMember[]> {
+  const unseen = members.filter(({ port, claimant }) => port !== 'open' && claimant === undefined);
+  const places = unseen.flatMap((probed) =>
+    probed.member.peerUrls.map(async (url) => {
+      const { addresses, port = 0 } = await locateUrl(url, timeoutMs);
+      return addresses
+        .filter((address) => !isLoopback(address))
+        .map((address) => ({ probed, address, port }));
+    }),
+  );
+  const targets = (await Promise.all(places)).flat();
+  const rules = await findBlockingRules(host, targets);
+  return members.map((probed) => {
+    const found = rules.find((rule, at) => rule !== undefined && targets[at]?.probed === probed);
+    return found === undefined ? probed : { ...probed, blockingRule: found.rule };
+  });
 }
 
 /** Hosts that have left the cluster are usually gone, so they get a shorter timeout. */

@@ -82,16 +82,19 @@ export function findObstacle(situation: Situation, source: RescueSource): Obstac
 }
 
 function findBlockedMembers(others: readonly ProbedMember[]): Obstacle | undefined {
-  const blocked = others.filter(
-    (each) => each.isBlocked === true && each.removal === undefined && isVoter(each),
-  );
+  const voters = others.filter((each) => each.removal === undefined && isVoter(each));
+  const hidden = voters.filter(({ blockingRule }) => blockingRule !== undefined);
+  const blocked = hidden.length > 0 ? hidden : voters.filter(({ isBlocked }) => isBlocked);
+  if (blocked.length === 0) {
+    return undefined;
+  }
   const [hosts, they] = blocked.length === 1 ? ['host is', 'it'] : ['hosts are', 'they'];
-  return blocked.length === 0
-    ? undefined
-    : {
-        text: `the peer port of ${namesOf(blocked)} is blocked, but the ${hosts} up, so ${they} may still run: open the port. If you have stopped etcd there, add --allow-blocked-members to the rescue command`,
-        command: 'triage',
-      };
+  const rules = [...new Set(hidden.map(({ blockingRule }) => blockingRule))].join('; ');
+  const reason = hidden.length > 0 ? ` by this host's firewall (${rules})` : `, but the ${hosts} up`;
+  return {
+    text: `the peer port of ${namesOf(blocked)} is blocked${reason}, so ${they} may still run: open the port. If you have stopped etcd there, add --allow-blocked-members to the rescue command`,
+    command: 'triage',
+  };
 }
 
 const findNewest = (members: readonly ProbedMember[]): ProbedMember | undefined =>
@@ -205,9 +208,11 @@ export function checkOthers(situation: Situation): readonly PlanCheck[] {
         : passCheck('the cluster has no other member'),
     ];
   }
-  const blocked = others.filter(({ isBlocked }) => isBlocked);
-  const closed = others.filter(({ port, isBlocked }) => port === 'closed' && !isBlocked);
-  const unreachable = others.filter(({ port, isBlocked }) => port === 'unreachable' && !isBlocked);
+  const hidden = others.filter(({ blockingRule }) => blockingRule !== undefined);
+  const probed = others.filter(({ blockingRule }) => blockingRule === undefined);
+  const blocked = probed.filter(({ isBlocked }) => isBlocked);
+  const closed = probed.filter(({ port, isBlocked }) => port === 'closed' && !isBlocked);
+  const unreachable = probed.filter(({ port, isBlocked }) => port === 'unreachable' && !isBlocked);
   const withoutRevision = others.filter((each) => isRunning(each) && each.revision === undefined);
   const caution = (members: readonly ProbedMember[], text: string) =>
     members.length === 0 ? [] : [cautionCheck(`${namesOf(members)}: ${text}`)];
@@ -222,6 +227,7 @@ export function checkOthers(situation: Situation): readonly PlanCheck[] {
       'unreachable. If only this host is cut off, the cluster still works there, and you would have two',
     ),
     ...caution(blocked, 'the host is up behind a firewall. If etcd runs there, you would have two clusters'),
+    ...caution(hidden, "blocked by this host's firewall. If etcd runs there, you would have two clusters"),
     ...caution(withoutRevision, 'runs, but does not report its revision, so it may have newer data'),
     ...listSilences(situation).map((text) => cautionCheck(text)),
   ];
@@ -248,7 +254,7 @@ function describeState(probed: ProbedMember): string {
   if (probed.removal !== undefined) {
     return probed.removal === 'done' ? 'was removed from the cluster' : 'is removed from the cluster first';
   }
-  if (probed.isBlocked === true) {
+  if (probed.isBlocked === true || probed.blockingRule !== undefined) {
     return 'is behind a firewall';
   }
   switch (probed.port) {

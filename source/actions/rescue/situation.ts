@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { filterAsync } from '../../base/collections.js';
 import type { Fetching } from '../../etcd/backup-store/backup-fetcher.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { responseTimeoutMs } from '../../etcd/client/capture-result.js';
 import { readPeerTls } from '../../etcd/client/peer-port.js';
 import { findMember } from '../../etcd/connect/discovery/discover.js';
 import { listContainerMembers } from '../../etcd/connect/discovery/running/list-instances.js';
@@ -33,6 +34,7 @@ import {
   type MemberOptions,
 } from './local-member.js';
 import {
+  addBlockingRules,
   type CandidateMember,
   isRunning,
   isSameMember,
@@ -223,7 +225,8 @@ export async function probeSituation(
     clientUrls: etcd?.clientUrls ?? listed.flatMap(({ clientUrls }) => clientUrls),
     isLearner: listed[0]?.isLearner === true,
   };
-  const probePorts = { ...ports, peerTls: await readPeerTls(openHost(ports.environment), etcd) };
+  const host = openHost(ports.environment);
+  const probePorts = { ...ports, peerTls: await readPeerTls(host, etcd) };
   const probeOther = async (each: CandidateMember): Promise<readonly ProbedMember[]> => {
     if (each.isHint === true && !(await isStillThere(each, probePorts))) {
       return [];
@@ -242,7 +245,11 @@ export async function probeSituation(
   return {
     member,
     own,
-    others: omitOldAddresses(others.flat(), stored?.clusterId),
+    others: await addBlockingRules(
+      omitOldAddresses(others.flat(), stored?.clusterId),
+      host,
+      responseTimeoutMs(ports.client),
+    ),
     isInUse: isRunning(own) || (await isDatabaseLocked(directories)),
   };
 }

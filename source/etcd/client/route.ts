@@ -27,7 +27,7 @@ export interface RoutePorts {
 }
 
 /** A URL with the addresses of its host. */
-interface Place {
+export interface Place {
   readonly url: string;
   readonly addresses: readonly string[];
   readonly port: number | undefined;
@@ -39,7 +39,8 @@ export async function findRoute(
   members: readonly ListedMember[],
   ports: RoutePorts,
 ): Promise<Route> {
-  const locateAll = (urls: readonly string[]) => Promise.all(urls.map((url) => locate(url, ports)));
+  const locateAll = (urls: readonly string[]) =>
+    Promise.all(urls.map((url) => locateUrl(url, ports.timeoutMs)));
   const [named, clients, peers] = await Promise.all([
     locateAll(endpoints),
     locateAll(members.flatMap(({ clientURLs }) => clientURLs)),
@@ -146,7 +147,7 @@ async function isAlsoAtListedUrl(
   );
 }
 
-async function locate(url: string, { timeoutMs }: RoutePorts): Promise<Place> {
+export async function locateUrl(url: string, timeoutMs: number): Promise<Place> {
   const address = parseEndpointUrl(url);
   if (address === undefined) {
     return { url, addresses: [], port: undefined };

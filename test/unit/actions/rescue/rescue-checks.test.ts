@@ -59,6 +59,14 @@ test('a rescue is allowed exactly when no leader, no other cluster, no possible 
   }
 });
 
+test("a rescue names the rule of this host's firewall that hides a voter, even if its port looks closed", () => {
+  const blockingRule = 'chain input of inet filter has the policy drop';
+  const situation = situationOf([probed(2, { port: 'closed', blockingRule }), probed(3)]);
+  const source = { isSnapshot: false, revision: 100 };
+  assert.ok(findObstacle(situation, source)?.text.includes(blockingRule));
+  assert.equal(findObstacle(situation, { ...source, allowsBlocked: true }), undefined);
+});
+
 test('only a member that is in every quorum has all writes', () => {
   const withOthers = (count: number) =>
     situationOf(Array.from({ length: count }, (_, index) => probed(index + 2)));
