@@ -26,20 +26,32 @@ export interface InputChain {
   readonly chain: string;
 }
 
+/** A container may bring its own iptables, so the host need not have the program. */
+const writtenByIptables = /\bxt[ _]|\bchain (?:KUBE-|DOCKER)/u;
+
 /**
- * Lists the input chains of all tables that discard packets, because a packet must pass each of them.
+ * Lists the input chains of all tables that discard packets, because a packet must pass each of them. The chains of
+ * iptables are left out, because iptables cannot read a table any more once it has a rule of nft.
  * @param ruleset the output of `nft list ruleset`
+ * @param saved the output of `iptables-save`, if it reads the tables of nftables
  */
-export function listInputChains(ruleset: string): readonly InputChain[] {
+export function listInputChains(ruleset: string, saved = ''): readonly InputChain[] {
   const tables = [...ruleset.matchAll(/^table (ip6?|inet) (\w[\w.-]*) \{$(.*?)^\}/gmsu)];
   return tables.flatMap(([, family = '', table = '', body = '']) => {
     if (ofKubernetes.test(table) || !/\s(?:drop|reject)\b/u.test(body)) {
       return [];
     }
     const chains = body.matchAll(/chain (\w[\w.-]*) \{\s+(?:comment .*\s+)?type filter hook input /gu);
-    return [...chains].map(([, chain = '']) => ({ family, table, chain }));
+    const isOfIptables =
+      family !== 'inet' && (saved.split('\n').includes(`*${table}`) || writtenByIptables.test(body));
+    return [...chains]
+      .map(([, chain = '']) => ({ family, table, chain }))
+      .filter(({ chain }) => !(isOfIptables && chain === 'INPUT'));
   });
 }
+
+/** @param zones the output of `firewall-cmd --list-all-zones` */
+export const hasDenyingRule = (zones: string): boolean => /^\s*rule .* (?:reject|drop)\b/mu.test(zones);
 
 /**
  * Finds the zone of firewalld for packets from an address. Undefined for the default zone.

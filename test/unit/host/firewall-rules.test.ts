@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findZone, hasInputFilter, listInputChains } from '../../../source/host/network/firewall-rules.js';
+import {
+  findZone,
+  hasDenyingRule,
+  hasInputFilter,
+  listInputChains,
+} from '../../../source/host/network/firewall-rules.js';
 
 test('iptables is a firewall only if INPUT leads to a rule that discards, outside the chains of Kubernetes', () => {
   const judge = (...lines: readonly string[]) => hasInputFilter(['*filter', ...lines, 'COMMIT'].join('\n'));
@@ -24,6 +29,25 @@ test('each table of nftables that discards has its input chains listed', () => {
     { family: 'inet', table: 'site', chain: 'c' },
     { family: 'ip6', table: 'second', chain: 'c' },
   ]);
+});
+
+test('the chain INPUT belongs to nft unless iptables can read its table, or has written it', () => {
+  const count = (rules: string, saved?: string) =>
+    listInputChains(
+      `table ip filter {\n\tchain INPUT {\n\t\ttype filter hook input priority filter; policy drop;\n${rules}\n\t}\n}\n`,
+      saved,
+    ).length;
+  assert.equal(count('iif "lo" accept'), 1);
+  assert.equal(count('iif "lo" accept', "# Table `filter' is incompatible, use 'nft' tool.\n"), 1);
+  assert.equal(count('', '*filter\n:INPUT DROP [0:0]\nCOMMIT\n'), 0);
+  assert.equal(count('xt match "conntrack" counter accept'), 0);
+  assert.equal(count('\t}\n\tchain KUBE-FIREWALL {'), 0);
+});
+
+test('firewalld denies before it accepts only if a rich rule rejects or drops', () => {
+  const zone = (action: string) =>
+    `drop\n  target: DROP\n  rich rules: \n\trule family="ipv4" source address="10.0.0.0/8" ${action}\n`;
+  assert.deepEqual(['accept', 'reject', 'drop'].map(zone).map(hasDenyingRule), [false, true, true]);
 });
 
 test('in firewalld, the zone of a source comes before the zone of the interface', () => {

@@ -2,7 +2,12 @@ import { readEnvironment } from '../../../base/current-run.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { isIpv6 } from '../../../host/network/address-syntax.js';
 import { readNetwork } from '../../../host/network/addresses.js';
-import { findZone, hasInputFilter, listInputChains } from '../../../host/network/firewall-rules.js';
+import {
+  findZone,
+  hasDenyingRule,
+  hasInputFilter,
+  listInputChains,
+} from '../../../host/network/firewall-rules.js';
 import { isThisMachine, readOutput } from '../../../host/programs.js';
 import type { InputFilter, Senders } from '../../evidence/network/firewall.js';
 import { listFirewalls } from './firewall.js';
@@ -35,26 +40,33 @@ export async function listInputFilters(
 }
 
 async function listZones(sources: readonly string[]): Promise<readonly InputFilter[]> {
-  const [zones, { addresses }] = await Promise.all([
+  const [zones, rules, { addresses }] = await Promise.all([
     read('firewall-cmd', '--get-active-zones'),
+    read('firewall-cmd', '--list-all-zones'),
     readNetwork(),
   ]);
   if (zones === undefined) {
     return [];
   }
   const device = addresses.find(({ address }) => sources.includes(address))?.device;
-  return sources.map((source) => ({ tool: 'firewalld', source, zone: findZone(zones, source, device) }));
+  const mayDeny = rules === undefined || hasDenyingRule(rules);
+  return sources.map((source) => ({
+    tool: 'firewalld',
+    source,
+    zone: findZone(zones, source, device),
+    mayDeny,
+  }));
 }
 
 async function listChains(senders: Senders): Promise<readonly InputFilter[]> {
   // Unlike `iptables -S`, `iptables-save` loads no kernel module and takes no lock.
-  const [saved = '', ruleset = ''] = await Promise.all([
+  const [saved = '', version = '', ruleset = ''] = await Promise.all([
     read(`${senders.family}tables-save`),
+    read(`${senders.family}tables`, '--version'),
     read('nft', 'list', 'ruleset'),
   ]);
-  const chains = listInputChains(ruleset)
-    // nft lists the chain INPUT of iptables too, which iptables cannot read any more once it has a rule of nft.
-    .filter(({ family, chain }) => family === 'inet' || (family === senders.family && chain !== 'INPUT'))
+  const chains = listInputChains(ruleset, version.includes('legacy') ? '' : saved)
+    .filter(({ family }) => family === 'inet' || family === senders.family)
     .map(
       ({ family, table, chain }): InputFilter => ({
         tool: 'nftables',

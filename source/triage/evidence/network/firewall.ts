@@ -10,7 +10,13 @@ export type Firewall = keyof typeof listings;
 /** The place at which an active firewall filters incoming packets. `source` and `sources` are IP addresses. */
 export type InputFilter =
   | { readonly tool: 'ufw'; readonly source: string }
-  | { readonly tool: 'firewalld'; readonly source: string; readonly zone: string | undefined }
+  | {
+      readonly tool: 'firewalld';
+      readonly source: string;
+      readonly zone: string | undefined;
+      /** False if no rich rule rejects or drops. */
+      readonly mayDeny: boolean;
+    }
   | ({ readonly tool: 'iptables' } & Senders)
   | ({
       readonly tool: 'nftables';

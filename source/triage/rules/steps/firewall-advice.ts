@@ -42,12 +42,14 @@ function openPortsCommand(filter: InputFilter, ports: readonly number[]): HostCo
       return hostCommand('ufw', 'prepend', 'allow', ...match);
     }
     case 'firewalld': {
-      const { source, zone } = filter;
+      const { source, zone, mayDeny } = filter;
+      // Without a priority, the rules that deny come first. firewalld before 0.7 refuses a priority.
+      const head = mayDeny ? 'rule priority=-32768' : 'rule';
       const [first = 0, second] = ports;
       const ranges = ports.length === 2 && second === first + 1 ? [ports.join('-')] : ports;
       const rules = ranges.flatMap((range) => [
         '--add-rich-rule',
-        `rule family=${isIpv6(source) ? 'ipv6' : 'ipv4'} source address=${source} port port=${range} protocol=tcp accept`,
+        `${head} family=${isIpv6(source) ? 'ipv6' : 'ipv4'} source address=${source} port port=${range} protocol=tcp accept`,
       ]);
       return hostCommand('firewall-cmd', ...(zone ? [`--zone=${zone}`] : []), ...rules);
     }
