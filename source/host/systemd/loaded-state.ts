@@ -17,6 +17,8 @@ export interface LoadedState {
   readonly subState: string | undefined;
   /** Such as `notify`. */
   readonly type: string | undefined;
+  /** The main process, if systemd ignores the notifications of its children. */
+  readonly notifierPid: number | undefined;
 }
 
 const timeoutMs = 1_500;
@@ -30,7 +32,7 @@ export const readLoadedState = oncePerHost(async (host, unit: string): Promise<L
     return undefined;
   }
   const properties =
-    '--property=LoadState,SubState,Job,NeedDaemonReload,Type,TimeoutStartUSec,WatchdogUSec,RuntimeMaxUSec';
+    '--property=LoadState,SubState,Job,NeedDaemonReload,Type,NotifyAccess,MainPID,TimeoutStartUSec,WatchdogUSec,RuntimeMaxUSec';
   const command = ['systemctl', 'show', properties, '--', `${unit}.service`];
   return parseLoadedState((await readOutput(command, readEnvironment(), timeoutMs)) ?? '');
 });
@@ -50,6 +52,7 @@ export function parseLoadedState(output: string): LoadedState | undefined {
     runtimeMax: findLimit('RuntimeMax'),
     subState: find('SubState'),
     type: find('Type'),
+    notifierPid: (/^NotifyAccess=(?:main|exec)$/mu.test(output) && Number(find('MainPID'))) || undefined,
   };
 }
 

@@ -11,6 +11,7 @@ import type { Entry } from '../../../host/logs/entry.js';
 import { findRuns, isServing, type Run } from '../../../host/logs/runs.js';
 import { ignoreGaps } from '../../../host/probe-budget.js';
 import { buildProbeFailure, type ProbeResult } from '../../../host/probe-result.js';
+import { hasIgnoredNotifier } from '../../../host/systemd/ignored-notifier.js';
 import { readLoadedState } from '../../../host/systemd/loaded-state.js';
 import {
   findContainerEnd,
@@ -64,16 +65,20 @@ async function recordUnit(
   if (name === undefined || state === undefined) {
     return undefined;
   }
-  const { subState, type, activity, startTimeout, watchdog, runtimeMax } = state;
+  const { subState, type, activity, startTimeout, watchdog, runtimeMax, notifierPid } = state;
   const hasStarted = /^(?:running|exited|reload)/u.test(subState ?? '');
   const limits = {
     'start-timeout': hasStarted ? undefined : startTimeout,
     watchdog,
     'time-limit': runtimeMax,
   };
-  const hasIgnoredNotification = (runs.findLast(({ hasServed }) => hasServed)?.entries ?? []).some(
+  const isLogged = (runs.findLast(({ hasServed }) => hasServed)?.entries ?? []).some(
     ({ kind, message }) => kind === 'systemd' && message.includes('but reception only permitted for'),
   );
+  // Newer versions of systemd write that line only at the debug level.
+  const hasIgnoredNotification =
+    isLogged ||
+    (!hasStarted && notifierPid !== undefined && (await hasIgnoredNotifier(host, name, notifierPid)));
   return { name, subState, type, limits: activity === 'stopped' ? {} : limits, hasIgnoredNotification };
 }
 

@@ -17,7 +17,7 @@ export interface RecordedUnit extends Pick<LoadedState, 'subState' | 'type'> {
   readonly name: string;
   /** The limits that can still end the present run, with values such as `1min 30s`. */
   readonly limits: { readonly [Limit in UnitLimit]?: string | undefined };
-  /** True if systemd has logged a notification from a process that may not send one. */
+  /** True if etcd is a process of the unit whose notifications systemd ignores. */
   readonly hasIgnoredNotification: boolean;
 }
 

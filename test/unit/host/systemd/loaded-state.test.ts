@@ -5,7 +5,7 @@ import { parseLoadedState } from '../../../../source/host/systemd/loaded-state.j
 test('systemctl show says whether a unit needs a reload, and how long its start may take', () => {
   assert.deepEqual(
     parseLoadedState(
-      'TimeoutStartUSec=1min 30s\nLoadState=loaded\nNeedDaemonReload=yes\nType=notify\nSubState=start\nWatchdogUSec=30s\nRuntimeMaxUSec=1d\n',
+      'TimeoutStartUSec=1min 30s\nLoadState=loaded\nNeedDaemonReload=yes\nType=notify\nSubState=start\nWatchdogUSec=30s\nRuntimeMaxUSec=1d\nNotifyAccess=main\nMainPID=7\n',
     ),
     {
       needsReload: true,
@@ -15,10 +15,13 @@ test('systemctl show says whether a unit needs a reload, and how long its start 
       runtimeMax: '1d',
       subState: 'start',
       type: 'notify',
+      notifierPid: 7,
     },
   );
   assert.deepEqual(
-    parseLoadedState('TimeoutStartUSec=infinity\nLoadState=loaded\nNeedDaemonReload=no\nWatchdogUSec=0\n'),
+    parseLoadedState(
+      'TimeoutStartUSec=infinity\nLoadState=loaded\nNeedDaemonReload=no\nWatchdogUSec=0\nNotifyAccess=all\nMainPID=7\n',
+    ),
     {
       needsReload: false,
       activity: 'active',
@@ -27,6 +30,7 @@ test('systemctl show says whether a unit needs a reload, and how long its start 
       runtimeMax: undefined,
       subState: undefined,
       type: undefined,
+      notifierPid: undefined,
     },
   );
 });
