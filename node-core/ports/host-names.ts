@@ -1,4 +1,5 @@
 import { lookup, resolveSrv } from 'node:dns/promises';
+import { searchSrv } from '../shared/srv-search.js';
 
 /** Finds hosts and services by name. */
 export interface NameService {
@@ -10,6 +11,6 @@ export interface NameService {
 
 /** Asks as this host is set up. */
 export const hostNames: NameService = {
-  resolveSrv,
+  resolveSrv: (record) => searchSrv(record, resolveSrv),
   resolveHost: async (host) => (await lookup(host)).address,
 };

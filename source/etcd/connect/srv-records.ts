@@ -1,6 +1,7 @@
 import dns from 'node:dns/promises';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { isMissingRecord, searchSrv } from '../../../node-core/shared/srv-search.js';
 
 interface SrvQuery {
   readonly domain: string;
@@ -22,11 +23,8 @@ export async function resolveEndpoints({ domain, name, requiresTls }: SrvQuery):
   const failures: string[] = [];
   const lookUp = (service: string) => {
     const record = `_${service}${name && `-${name}`}._tcp.${domain}`;
-    return dns.resolveSrv(record).catch((error: unknown) => {
-      const code = errorCode(error);
-      failures.push(
-        `lookup ${record}: ${code === 'ENOTFOUND' || code === 'ENODATA' ? 'no such host' : code}`,
-      );
+    return searchSrv(record, dns.resolveSrv).catch((error: unknown) => {
+      failures.push(`lookup ${record}: ${isMissingRecord(error) ? 'no such host' : errorCode(error)}`);
       return [];
     });
   };

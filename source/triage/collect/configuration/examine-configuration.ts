@@ -16,7 +16,7 @@ import { checkSandbox } from './files/sandbox.js';
 import { checkManifests, checkNamedFiles, checkUnreadableSetup } from './files/setup-files.js';
 import { checkArguments } from './flags/arguments.js';
 import { checkConflicts } from './flags/conflicts.js';
-import { checkInitialCluster, checkPeerNames } from './flags/first-start.js';
+import { checkDiscoveredName, checkInitialCluster, checkPeerNames } from './flags/first-start.js';
 import { checkIgnoredDirectories, checkIgnoredKeys } from './flags/ignored-settings.js';
 import { checkValues } from './flags/values.js';
 import { type Member, type Result, type Results, readMember } from './member.js';
@@ -67,6 +67,7 @@ const startChecks: Checks = [
   ['owner of the data', checkOwner],
   ['certificates', checkCertificates],
   ['--initial-cluster', checkInitialCluster],
+  ['its discovered name', checkDiscoveredName],
   ['the names of the peers', checkPeerNames],
 ];
 

@@ -221,6 +221,7 @@ const sandboxSymptoms = [
 /** etcd's messages do not tell all damages apart, nor all bad certificates. A panic over a damaged page may have any text. */
 const mayExplain = (cause: StartCause, line: StartCause): boolean =>
   (cause.concerns === 'data' && (line.concerns === 'data' || line.concerns === 'unknown')) ||
+  (cause.id === 'duplicate-name' && line.id === 'stale-member-list') ||
   (cause.id === 'unit-sandbox' && sandboxSymptoms.includes(line.id)) ||
   (isOfCertificate(cause) && isOfCertificate(line));
 

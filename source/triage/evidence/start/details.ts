@@ -36,6 +36,7 @@ export interface FrozenCgroup {
 export type MemberDetails =
   | { readonly kind: 'unknown-message' | 'snapshot-transfer' | 'old-wal' | 'new-cluster-state' }
   | { readonly kind: 'other-first-token' | 'other-first-members' | 'stuck-read' | 'stuck-thread' }
+  | { readonly kind: 'merged-members' }
   | { readonly kind: 'disk-shortage'; readonly of: 'bytes' | 'inodes' }
   | { readonly kind: 'aborted-file-system'; readonly point: string; readonly device: string }
   | { readonly kind: 'absent-mounts'; readonly mounts: readonly PlannedMount[] }

@@ -12,6 +12,7 @@ import { shortageAdvice } from '../disk/disk-space.js';
 import { removalCommand } from '../steps/advised-commands.js';
 import { adviseMount } from '../steps/mounts.js';
 import type { CauseAdvice } from './cause-advice.js';
+import { messageAdvice } from './message-advice.js';
 
 export function adviseOnMember(
   details: MemberDetails | ConfigurationDetails,
@@ -67,6 +68,14 @@ export function adviseOnMember(
         next: [
           message`if the cluster should have data, find it first. If it is new, use the same ${setting('initial-cluster')} on every host`,
           'etcd keeps the members of its first start. So on each host that had a wrong list and has no keys, stop etcd, move the directory "member" out of its data directory, and start etcd',
+        ],
+        isLastStep: true,
+      };
+    case 'merged-members':
+      return {
+        next: [
+          messageAdvice['duplicate-name'],
+          'etcd keeps the members of its first start. So on each host that used the old token and has no keys, stop etcd, move the directory "member" out of its data directory, and start etcd',
         ],
         isLastStep: true,
       };

@@ -1,6 +1,6 @@
 import { Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { errorCode } from '../../../../../node-core/shared/disk-error.js';
+import { isMissingRecord, searchSrv } from '../../../../../node-core/shared/srv-search.js';
 import { lookupInChild } from '../../../../base/lookup-in-child.js';
 import { canonicalHost, resolveLocalhost } from '../../../../host/network/address-syntax.js';
 import { type FlagUrl, formatUrl, isValidUrl, parseUrls } from '../../../../host/network/flag-urls.js';
@@ -106,6 +106,30 @@ function areDifferent(listed: readonly FlagUrl[], advertised: readonly FlagUrl[]
   return !isCovered(listed, advertised) || !isCovered(advertised, listed);
 }
 
+/**
+ * Discovery v3 joins all hosts with one name into one member. etcd stores that member, and panics before it publishes
+ * its client URLs.
+ */
+export async function checkDiscoveredName(member: Member): Promise<StartCause | undefined> {
+  const { settings, hasWal, sources } = member;
+  const own = listUrls(member, advertiseFlag).map(formatUrl);
+  const stored = hasWal && settings.get('discovery-endpoints') ? await member.readStored() : undefined;
+  const merged = stored?.members.find(
+    ({ peerUrls, clientUrls }) =>
+      clientUrls.length === 0 && peerUrls.length > own.length && peerUrls.some((url) => own.includes(url)),
+  );
+  return merged === undefined || (stored?.revision ?? 0) > 1
+    ? undefined
+    : configurationCause('duplicate-name', {
+        title: 'the discovery service has another member with the same name',
+        evidence: [
+          `its data lists one member ${merged.name} with the peer URLs ${merged.peerUrls.join(', ')}`,
+          describeSetting(sources, 'name'),
+        ],
+        details: { kind: 'merged-members' },
+      });
+}
+
 const dnsTimeoutMs = 2_000;
 
 /** Compares the advertised peer URLs of a new member with DNS, as etcd does at a first start. */
@@ -173,9 +197,10 @@ async function checkRecords(member: Member, domain: string): Promise<Result | un
 
 /** Undefined if the lookup has failed, and empty if DNS says that there are no records. */
 function readRecords(record: string, scheme: FlagUrl['scheme']): Promise<readonly FlagUrl[] | undefined> {
-  return new Resolver({ timeout: dnsTimeoutMs, tries: 1 }).resolveSrv(record).then(
+  const resolver = new Resolver({ timeout: dnsTimeoutMs, tries: 1 });
+  return searchSrv(record, (name) => resolver.resolveSrv(name)).then(
     (found) => found.map(({ name, port }) => ({ flag: 'discovery-srv', scheme, host: name, port })),
-    (error: unknown) => (['ENOTFOUND', 'ENODATA'].includes(errorCode(error) ?? '') ? [] : undefined),
+    (error: unknown) => (isMissingRecord(error) ? [] : undefined),
   );
 }
 
