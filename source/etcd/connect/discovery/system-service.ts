@@ -5,10 +5,15 @@ import type { HostFiles } from '../../../host/host-files.js';
 import { inWorkingDirectory, sameOnHost } from '../../../host/host-path.js';
 import type { LaunchedProgram } from '../../../host/launch.js';
 import { findCall, isLiteralCommand } from '../../../host/program-call.js';
+import { resolveLinks } from '../../../host/resolve-links.js';
 import { settingsFromArguments, settingsFromVariables } from '../../../host/settings.js';
 import { baseName, hasUnknownVariable, type Variables } from '../../../host/shell-words.js';
 import { listUnitFiles, loadUnit, readVariables } from '../../../host/systemd/read-unit.js';
 import type { ServiceUnit } from '../../../host/systemd/service-unit.js';
+import { renderForCaller } from '../../../messages/caller.js';
+import { message } from '../../../messages/message.js';
+import { hostCommand } from '../../../messages/typed-command.js';
+import { ConnectionError } from '../connection-error.js';
 import { readOptionalText } from './settings-file.js';
 
 /** A program that systemd runs. */
@@ -23,7 +28,7 @@ export interface SystemService extends LaunchedProgram {
 /**
  * Finds a unit that runs the program with wanted arguments. The unit's name must begin with the program's;
  * one with exactly that name comes first.
- * @throws ConnectionError when a file that it needs may not be read.
+ * @throws ConnectionError when a file that it needs may not be read, or the only unit is masked.
  */
 export async function findService(
   host: HostFiles,
@@ -35,8 +40,20 @@ export async function findService(
       return service;
     }
   }
-  return undefined;
+  const name = `${program}.service`;
+  const path = (await listUnitFiles(host)).get(name);
+  if (path === undefined || !(await isMasked(host, path))) {
+    return undefined;
+  }
+  const unmask = hostCommand('systemctl', 'unmask', ...(path.startsWith('/run/') ? ['--runtime'] : []), name);
+  throw new ConnectionError(
+    renderForCaller(message`${name} is masked, so systemd does not start it: if it should run, use "${unmask}".`),
+  );
 }
+
+/** A link to /dev/null masks a unit, or one of its drop-ins. Source: systemd.unit(5). */
+const isMasked = async (host: HostFiles, path: string): Promise<boolean> =>
+  (await resolveLinks(host, path)) === '/dev/null';
 
 /** @throws ConnectionError when a file that it needs may not be read. */
 export async function* listServices(host: HostFiles, program: string): AsyncIterable<SystemService> {
@@ -58,7 +75,10 @@ async function readService(
   name: string,
   program: string,
 ): Promise<SystemService | undefined> {
-  const read = (file: string) => readOptionalText(host, file, 'systemd');
+  const read = (file: string) =>
+    readOptionalText(host, file, 'systemd').catch(async (error: unknown) =>
+      (await isMasked(host, file)) ? '' : Promise.reject(error),
+    );
   const text = await read(path);
   if (text === undefined) {
     return undefined;

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
+import { mkdir, symlink } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
 import { findMember } from '../../../../../source/etcd/connect/discovery/discover.js';
 import { listStartCommands } from '../../../../../source/etcd/distributions/printed-steps.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
-import { tree } from '../../../../support/hosts/searching.js';
+import { problems, tree } from '../../../../support/hosts/searching.js';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -132,4 +133,16 @@ test('force-new-cluster is found in each file that can set it, and only where it
     const etcd = (await find(t, files)) ?? assert.fail(JSON.stringify(files));
     assert.deepEqual(etcd.forceNewClusterIn, path && [path], JSON.stringify(files));
   }
+});
+
+test('a masked unit is called masked, and hides no other unit; a masked drop-in is empty', async (t) => {
+  const host = await tree(t, { '/lib/systemd/system/etcd.service': unit('--name=a') });
+  const [other, dropIns] = ['service', 'service.d'].map((end) => `/etc/systemd/system/etcd-member.${end}`);
+  // Like the device, a directory is no regular file.
+  await Promise.all(['/dev/null', dropIns].map((path) => mkdir(host.root + path, { recursive: true })));
+  await symlink('/dev/null', host.root + unitPath);
+  assert.match(await problems(host, 'service'), /etcd\.service is masked.*systemctl unmask etcd\.service/u);
+  await host.write({ [`${other}`]: unit('--name=b') });
+  await symlink('/dev/null', `${host.root}${dropIns}/off.conf`);
+  assert.equal((await findMember(machineHostFiles(host.root)))?.name, 'b');
 });
