@@ -155,7 +155,7 @@ export function summarizePast(
 export function describeLateWal({ sources, fromMs }: RecentPast, nowMs: number): string | undefined {
   const wal = sources.find(({ kind }) => kind === 'wal');
   if (wal === undefined) {
-    return 'the WAL was not read in time';
+    return 'triage did not wait for the WAL';
   }
   if (wal.fromMs === undefined) {
     return 'only the end of the WAL was read';

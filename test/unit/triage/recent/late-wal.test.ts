@@ -16,7 +16,10 @@ const sources = [{ kind: 'wal', fromMs: pastEndMs - 12 * minuteMs }] as const;
 
 test('a late WAL does not look like a quiet hour', () => {
   assert.match(printPast({ sources: [] }, 'failed').join(), /could not be read.*etcdscope timeline$/u);
-  assert.match(printPast({ sources: [] }, 'partial').join(), /not read in time.*etcdscope timeline$/u);
+  assert.match(
+    printPast({ sources: [] }, 'partial').join(),
+    /did not wait for the WAL.*etcdscope timeline$/u,
+  );
   assert.match(printPast({ sources }, 'partial').join(), /last 12m .*etcdscope timeline$/u);
   assert.match(
     printPast({ sources: [{ kind: 'wal', fromMs: undefined }] }, 'partial').join(),
@@ -26,7 +29,7 @@ test('a late WAL does not look like a quiet hour', () => {
 
 test('the line speaks of a rest only if a part of the WAL was read', () => {
   assert.match(printPast({ sources }, 'partial').join(), /; for the rest: /u);
-  assert.match(printPast({ sources: [] }, 'partial').join(), /in time; for the last hour: /u);
+  assert.match(printPast({ sources: [] }, 'partial').join(), /the WAL; for the last hour: /u);
 });
 
 test('a quiet cluster gets no line if its WAL is short or absent, or was read for the whole hour', () => {
