@@ -1,7 +1,7 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Entry } from '../../../host/logs/entry.js';
 import { quoteLine } from '../../../host/logs/quote.js';
-import { describeRunEnd } from '../../../host/logs/run-end.js';
+import { describeRunEnd, type RunEnd } from '../../../host/logs/run-end.js';
 import {
   findFailedRun,
   isServing,
@@ -16,7 +16,10 @@ import { fatalMessages, waitingMessages } from '../../evidence/start/messages/et
 import { matchesMessage } from '../../evidence/start/messages/message.js';
 import { listLastDistinct } from './repeated-error.js';
 
-export function describeLastRun(runs: readonly Run[]): LastRun | undefined {
+export const isKill = (end: RunEnd | undefined): boolean => end?.reason === 'signal' && end.signal === 'KILL';
+
+/** @param memoryLimit the setting of the unit, because a host may have no kernel log that names the OOM killer */
+export function describeLastRun(runs: readonly Run[], memoryLimit: string | undefined): LastRun | undefined {
   const run = findFailedRun(runs) ?? runs.at(-1);
   if (run === undefined) {
     return undefined;
@@ -26,12 +29,13 @@ export function describeLastRun(runs: readonly Run[]): LastRun | undefined {
   const end = run.end ?? (run.hasServed ? undefined : runs.at(-2)?.end);
   const transfer = run.entries.findLast((entry) => isSnapshotStart(entry) || isSnapshotFailure(entry));
   const isReceiving = !run.hasServed && transfer !== undefined && isSnapshotStart(transfer);
+  const guess = memoryLimit && isKill(end) ? `, perhaps because it reached ${memoryLimit}` : '';
   return {
     source: safeText(run.source),
     fatal: run.fatal && { text: quoteLine(run.fatal), atMs: run.fatal.atMs },
     failures: { count: failed.length, sinceMs: failed[0]?.fatal?.atMs },
     restarts: countRestarts(runs),
-    ending: end && describeRunEnd(end),
+    ending: end && describeRunEnd(end) + guess,
     lastLines: listLastDistinct(run.entries).map((entry) => `"${quoteLine(entry)}"`),
     snapshotTransfer: isReceiving ? citeLine(run.source, transfer) : undefined,
     ...(runs.some(({ entries }) => entries.some(isServing)) && { hasEverServed: true }),

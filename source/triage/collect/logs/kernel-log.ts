@@ -53,14 +53,18 @@ export async function findOomKill(
   const cause = [...ofSystemd, ...ofKernel]
     .flatMap(({ source, entry }) => findCause(kernelMessages, source, entry) ?? [])
     .at(-1);
-  const unit = cause && supervisorOf(etcd).unit;
-  const limit = unit && (await findUnitSetting(host, `${unit}.service`, ['MemoryMax', 'MemoryLimit']));
+  const limit = cause && (await findMemoryLimit(host, etcd));
   return {
-    cause: limit
-      ? { ...cause, evidence: listFacts(cause.evidence, `its limit is ${safeText(limit)}`) }
-      : cause,
+    cause: limit ? { ...cause, evidence: listFacts(cause.evidence, `its limit is ${limit}`) } : cause,
     problem,
   };
+}
+
+/** Returns a text such as `MemoryMax=1G in FILE`. */
+export async function findMemoryLimit(host: HostFiles, etcd: HostEtcd): Promise<string | undefined> {
+  const { unit } = supervisorOf(etcd);
+  const limit = unit && (await findUnitSetting(host, `${unit}.service`, ['MemoryMax', 'MemoryLimit']));
+  return limit && safeText(limit);
 }
 
 /** After these lines, ext4, XFS and btrfs accept no write until they are mounted again. */

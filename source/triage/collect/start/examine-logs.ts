@@ -6,8 +6,9 @@ import { findRuns } from '../../../host/logs/runs.js';
 import { observeOrDefault } from '../../../host/observe.js';
 import { findLogLine } from '../../evidence/facts.js';
 import type { Examination, LastRun, StartCause } from '../../evidence/start/cause.js';
-import { describeLastRun, findEtcdCauses } from '../logs/etcd-causes.js';
+import { describeLastRun, findEtcdCauses, isKill } from '../logs/etcd-causes.js';
 import { readEtcdLog } from '../logs/etcd-log.js';
+import { findMemoryLimit } from '../logs/kernel-log.js';
 import { dropUnreadCauses } from './drop-unread-causes.js';
 import { examineSupervisor } from './supervisor/examine-supervisor.js';
 
@@ -31,10 +32,11 @@ export async function examineLogs(
     timeoutMs + 250,
   );
   const unread = log.problem === undefined ? [] : [`the log of etcd: ${log.problem}`];
+  const memoryLimit = runs.some(({ end }) => isKill(end)) ? await findMemoryLimit(host, etcd) : undefined;
   return {
     causes: [...own, ...below.causes],
     unchecked: [...unread, ...below.unchecked].map((text) => safeText(text)),
-    lastRun: describeLastRun(runs),
+    lastRun: describeLastRun(runs, memoryLimit),
   };
 }
 
