@@ -104,8 +104,9 @@ function offerDataChoices(evidence: ClusterEvidence): Refusal | undefined {
     );
   }
   const silent = listOthers(evidence).filter((each) => !isRunning(each));
+  const anyHost = `each other host of the cluster${silent.length === 0 ? ', if there is any' : ''}`;
   const start = {
-    text: `On ${isListComplete(evidence) && silent.length > 0 ? nameHosts(silent) : 'each other host of the cluster'}: start the member, if its data still exists. Nothing is lost then`,
+    text: `On ${isListComplete(evidence) && silent.length > 0 ? nameHosts(silent) : anyHost}: start the member, if its data still exists. Nothing is lost then`,
     commands: [onOtherHost('repair')],
   };
   const awaited = listRequiredUnstartedVoters(evidence);

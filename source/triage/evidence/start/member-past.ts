@@ -34,6 +34,16 @@ export function judgeMemberPast(evidence: ClusterEvidence): MemberPast | undefin
   return local?.start?.causes.some(({ id }) => settingCauses.includes(id)) ? 'never-started' : 'unknown';
 }
 
+/** True if a log shows a start that has failed. systemd writes no fatal line if it has not even run the program. */
+export function hasTriedToStart(evidence: ClusterEvidence): boolean {
+  const { lastRun, causes = [], dismissed = [] } = findLocal(evidence)?.start ?? {};
+  return (
+    lastRun?.fatal !== undefined ||
+    dismissed.length > 0 ||
+    causes.some(({ witness }) => witness !== undefined)
+  );
+}
+
 /** Finds a peer that has bootstrapped with other members or another token than this host, if neither has ever had a leader. */
 export function findOtherInitialList(evidence: ClusterEvidence): PeerList | undefined {
   const own = findValue(findLocal(evidence)?.stored)?.members ?? [];

@@ -43,6 +43,7 @@ import {
 } from '../../evidence/host/own-member.js';
 import { isPending } from '../../evidence/start/cause.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
+import { hasTriedToStart } from '../../evidence/start/member-past.js';
 import {
   awaitsFirstStart,
   describeDataElsewhere,
@@ -306,8 +307,14 @@ export function judgeUnknownMembers(evidence: ClusterEvidence): readonly Verdict
   if (host?.isSource !== true || findHostEtcd(evidence) === undefined || isListComplete(evidence)) {
     return [];
   }
+  const down = findDownMember(evidence);
   // The peer ports have returned the member list.
-  if (findDownMember(evidence)?.past === 'added') {
+  if (down?.past === 'added') {
+    return [];
+  }
+  // A member has no list before its first start. The advice about that start asks whether the cluster is new.
+  const mayBeNew = down?.past === 'never-started' || down?.past === 'unknown';
+  if (mayBeNew && (down.causes.length > 0 || hasTriedToStart(evidence))) {
     return [];
   }
   const why = findFailure(findLocal(evidence)?.stored) ?? 'the data directory lists no members';
@@ -320,8 +327,8 @@ export function judgeUnknownMembers(evidence: ClusterEvidence): readonly Verdict
       why: 'members that this host does not know may be healthy, and have a quorum',
       evidence: [why, `the other files of this host name ${namesOf(members)}, but there may be more members`],
       next: listSteps(
-        describeDataElsewhere(evidence, findDownMember(evidence)),
-        'run triage on another host of the cluster, or name another member with --endpoints',
+        describeDataElsewhere(evidence, down),
+        `${members.length > 1 ? '' : 'if the cluster has other members, '}run triage on another host of the cluster, or name another member with --endpoints`,
       ),
     },
   ];
