@@ -31,6 +31,8 @@ export interface Launch {
   readonly groups: readonly string[];
   /** True when modes of files do not decide: systemd or a command sets the owner first, or a capability overrides them. */
   readonly canOverrideModes: boolean;
+  /** `WorkingDirectory=` of a unit, unless it is the root directory. */
+  readonly workingDirectory?: string | undefined;
   /** Environment files that do not exist, although systemd needs them. */
   readonly missingFiles: readonly string[];
 }

@@ -55,6 +55,8 @@ export function refuseOtherFault(evidence: ClusterEvidence, etcd: HostEtcd): Ref
   const { services, setup } = findLocal(evidence)?.checks ?? {};
   const [fault] = [findDownMember(evidence) ?? findLocal(evidence)?.start, findValue(services), setup]
     .flatMap((examined) => examined?.causes ?? [])
+    // The log keeps a corrected fault until the next start, which needs the new data.
+    .filter(({ isUnconfirmed }) => !isUnconfirmed)
     .filter((cause) => ['host', 'configuration'].includes(cause.concerns) && isLastingCause(cause));
   const forced =
     etcd.forceNewClusterIn && safeText(`force-new-cluster is set in ${etcd.forceNewClusterIn.join(', ')}`);

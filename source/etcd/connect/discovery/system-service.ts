@@ -47,7 +47,9 @@ export async function findService(
   }
   const unmask = hostCommand('systemctl', 'unmask', ...(path.startsWith('/run/') ? ['--runtime'] : []), name);
   throw new ConnectionError(
-    renderForCaller(message`${name} is masked, so systemd does not start it: if it should run, use "${unmask}".`),
+    renderForCaller(
+      message`${name} is masked, so systemd does not start it: if it should run, use "${unmask}".`,
+    ),
   );
 }
 
@@ -117,6 +119,7 @@ async function readService(
       hasHostNetwork: container?.hasHostNetwork ?? true,
       groups: unit.groups,
       canOverrideModes: unit.canOverrideModes,
+      ...(unit.workingDirectory !== '/' && { workingDirectory: unit.workingDirectory }),
       missingFiles: unit.requiredFiles.filter(
         (file, at) => required[at] === undefined && !/[%*?[]/u.test(file),
       ),

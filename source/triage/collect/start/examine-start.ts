@@ -187,6 +187,7 @@ function joinCauses(found: readonly StartCause[], logged: readonly StartCause[])
 const lastingCauses = [
   'address-missing',
   'port-in-use',
+  'data-locked',
   'wrong-owner',
   'unknown-flag',
   'disk-full',

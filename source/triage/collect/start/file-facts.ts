@@ -15,14 +15,12 @@ import { isOfCertificate, type StartCause } from '../../evidence/start/cause.js'
 import type { FactChecks, FileFact, Objection, Witness } from '../../evidence/start/witness.js';
 import { checkRole } from '../configuration/certificates/check-certificates.js';
 import { type Member, readMember } from '../configuration/member.js';
+import { clockSlackMs, describeFileChange, findNamedPath } from './changed-files.js';
 
 interface FileFacts {
   readonly checks: FactChecks<FileFact, StartCause>;
   readonly hasValidPeerCertificate: boolean;
 }
-
-/** Some logs have whole seconds. */
-const clockSlackMs = 2_000;
 
 /** Reads only the facts that the logged causes need. Never rejects. */
 export async function readFileFacts(
@@ -37,10 +35,13 @@ export async function readFileFacts(
   // The checks of the configuration report why the settings cannot be read.
   const member =
     logged.length === 0 ? undefined : await observe(readMember(host, etcd, nowMs).catch(() => undefined));
-  const [edits = [], dataChangesMs, isValid] = await Promise.all([
+  const [edits = [], dataChangesMs, isValid, fileChanges] = await Promise.all([
     member && needs('same-settings') ? observe(listEdits(member)) : [],
     needs('same-data') ? listDataChanges(host, etcd) : [],
     member && logged.some(isOfCertificate) && observe(hasValidPeerCertificate(member)),
+    member && needs('same-files')
+      ? observe(Promise.all(logged.map((cause) => describeFileChange(member, cause))))
+      : [],
   ]);
   const follows = ({ atMs = Infinity }: Witness, changedAtMs: number) => changedAtMs > atMs + clockSlackMs;
   const outdate = (reason: string): Objection => ({ reason: safeText(reason), isOutdated: true });
@@ -64,15 +65,19 @@ export async function readFileFacts(
         dataChangesMs.some((atMs) => follows(witness, atMs))
           ? outdate('its data has changed since')
           : undefined,
+      'same-files': (_, claim) => {
+        const change = fileChanges?.[logged.indexOf(claim)];
+        return change === undefined ? undefined : outdate(change);
+      },
       'path-is-data': ({ line }) => member && checkNamedPath(member, line),
     },
   };
 }
 
 /** A distribution rewrites the files at each start, and a time in the future says nothing. */
-async function listEdits({ host, sources, isManaged, nowMs }: Member) {
+async function listEdits({ host, sources, launch, isManaged, nowMs }: Member) {
   const edits = await Promise.all(
-    (isManaged ? [] : sources.paths).map(async (path) => ({
+    (isManaged ? [] : [...sources.paths, launch?.program ?? []].flat()).map(async (path) => ({
       path,
       atMs: (await readFileTimes(host, path))?.editedAtMs ?? 0,
     })),
@@ -129,7 +134,7 @@ function checkNamedPath({ settings, isLiteral }: Member, line: string): Objectio
   if (line.includes('open sink "')) {
     return { reason: 'that is a file of --log-outputs, and not its data directory' };
   }
-  const path = /\b(?:open|mkdir|write|stat) (\/[^\s:]*): /u.exec(line)?.[1];
+  const path = findNamedPath(line);
   const directories = ['data-dir', 'wal-dir'].flatMap((flag) => settings.get(flag) || []);
   if (path === undefined || !isLiteral || !settings.get('data-dir')) {
     return undefined;

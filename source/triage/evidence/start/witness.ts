@@ -6,7 +6,7 @@
 import { type Fact, type Facts, isLogLine, listFacts, quoteOwnLog } from '../facts.js';
 
 /** Facts in the files of this host's member. */
-export type FileFact = 'same-settings' | 'flag-is-set' | 'same-data' | 'path-is-data';
+export type FileFact = 'same-settings' | 'flag-is-set' | 'same-data' | 'same-files' | 'path-is-data';
 /** Facts about the services below etcd. */
 export type ServiceFact = 'runtime-is-down';
 /** Facts in the runs of etcd, for an error that the kubelet logs about its pod. */

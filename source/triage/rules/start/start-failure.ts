@@ -176,6 +176,13 @@ const startsSupervisor = (cause: StartCause, { etcd }: DownMember): boolean =>
   'steps' in adviseOnCause(cause, etcd) &&
   supervisorOf(etcd).stopsApiServer === true;
 
+const isOfKubelet = ({ id }: StartCause): boolean =>
+  hasCauseTrait(id, 'about-kubelet') || hasCauseTrait(id, 'about-runtime');
+
+/** True if the next triage may report the cause although it is corrected, because only a start of etcd renews its log. */
+const lastsUntilStart = (cause: StartCause): boolean =>
+  (cause.witness !== undefined || cause.concerns === 'unknown') && !isOfKubelet(cause);
+
 const isUnmounted = ({ id }: StartCause): boolean => id === 'unmounted-directory';
 
 /** The member may still respond, until its next write. */
@@ -386,11 +393,8 @@ function suggestRemedy(
   if (down.causes.some(needsReplacementData) || (down.data === 'ahead' && !down.causes.some(isMisdirected))) {
     return hasQuorum(evidence) ? suggestRejoin(evidence, down) : suggestRescue(evidence, down);
   }
-  const isOfKubelet = down.causes.some(
-    ({ id }) => hasCauseTrait(id, 'about-kubelet') || hasCauseTrait(id, 'about-runtime'),
-  );
   const isStartedByKubelet = down.isRunning || distributionOf(down.etcd.installation).isManaged;
-  if (isOfKubelet && isStartedByKubelet && findMemberToStop(evidence) === undefined) {
+  if (down.causes.some(isOfKubelet) && isStartedByKubelet && findMemberToStop(evidence) === undefined) {
     return { next: `restart the kubelet, which starts ${nameOf(down)}` };
   }
   if (
@@ -427,9 +431,15 @@ function suggestStart(evidence: ClusterEvidence, down: DownMember): Advice {
   const leadsToData = down.causes.some((cause) => 'leadsToData' in cause);
   // The correction of a start limit has this step already.
   const isReset = down.causes.some(({ id }) => id === 'start-limit');
+  const etcd = { ...down.etcd, needsReload: needsReloadBeforeStart(down) };
+  if (down.data === 'empty' && !hasQuorum(evidence) && down.causes.every(lastsUntilStart)) {
+    return suggestRecover(
+      message`${describeEmptyStart(evidence, { ...down, etcd })}. If its data is lost, the recover command shows how to recover the cluster`,
+    );
+  }
   const commands = listSafeStartCommands({
     ...down,
-    etcd: { ...down.etcd, needsReload: needsReloadBeforeStart(down) },
+    etcd,
     causes: [],
     ...(leadsToData && { data: 'intact' }),
   }).filter(({ words }) => !(isReset && words.join().includes('reset-failed')));

@@ -16,10 +16,10 @@ import {
 import { hostCommand, repairCommand, type TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import type { DownMember } from '../../evidence/host/down-member.js';
-import { findHostEtcd, findLocal, findStatefulSet } from '../../evidence/host/own-member.js';
+import { findHostEtcd, findStatefulSet } from '../../evidence/host/own-member.js';
 import type { StartCause } from '../../evidence/start/cause.js';
 import { isSetToJoin } from '../../evidence/start/member-list.js';
-import { findAddition } from '../../evidence/start/member-past.js';
+import { findAddition, hasTriedToStart } from '../../evidence/start/member-past.js';
 import { mayAdviseMove } from '../../evidence/start/start-doubt.js';
 
 /** Commands to type on the hosts of this cluster's members. */
@@ -109,7 +109,7 @@ export function describeConditionalStart(
 ): Text | undefined {
   const isParked = etcd.parkedManifest !== undefined;
   // The kubelet deletes the log of a pod whose manifest is parked.
-  const hasFailed = isParked || findLocal(evidence)?.start?.lastRun?.fatal !== undefined;
+  const hasFailed = isParked || hasTriedToStart(evidence);
   const isAttempted = isSetToJoin(etcd) || (hasFailed && findAddition(evidence) === undefined);
   const commands =
     isParked || supervisorOf(etcd).manifest === undefined ? listStartCommands(etcd, 'down') : [];

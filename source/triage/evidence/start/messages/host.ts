@@ -131,7 +131,7 @@ export const podMessages = {
 export const systemdMessages = {
   'unit-environment': {
     texts: ['Failed to load environment files'],
-    requires: ['same-settings'],
+    requires: ['same-settings', 'same-files'],
     title: 'an environment file of its unit is missing',
     concerns: 'configuration',
   },

@@ -1,6 +1,8 @@
 /** Log lines that the facts confirm or contradict, from the files of a host to the findings. */
 
 import assert from 'node:assert/strict';
+import { utimes } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { after, type TestContext } from 'node:test';
 import { findMember } from '../../../../../source/etcd/connect/discovery/discover.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
@@ -20,6 +22,7 @@ import { hostOf, probedAtMs, silentMember } from '../../../../support/triage/clu
 import { withLocal } from '../../../../support/triage/local.js';
 import { installJournal, realLines } from '../../../../support/triage/logs/host-logs.js';
 import { aloneAndDown, downWithQuorum } from '../../../../support/triage/start-causes.js';
+import { stepsText } from '../../../../support/triage/steps-text.js';
 import { test } from '../../../../support/untimed-test.js';
 
 const authority = await createAuthority();
@@ -51,6 +54,11 @@ interface State {
   readonly isEdited?: boolean;
   readonly needsReload?: boolean;
   readonly paths?: PeerPaths;
+  /** More lines of the unit, and files that are written at the same time. */
+  readonly settings?: string;
+  readonly files?: Readonly<Record<string, string>>;
+  /** The files were written after the last run, and the unit and the program before it. */
+  readonly isCorrected?: boolean;
 }
 
 const plain = '/usr/bin/etcd --data-dir=/var/lib/etcd --advertise-client-urls=http://127.0.0.1:2';
@@ -58,13 +66,19 @@ const plain = '/usr/bin/etcd --data-dir=/var/lib/etcd --advertise-client-urls=ht
 async function judge(t: TestContext, state: State) {
   const { runs, cluster = downWithQuorum, isRunning = false, command = plain, needsReload, paths } = state;
   const host = await tree(t, {
-    [unit]: `[Service]\nEnvironment=ETCD_NAME=m1\nExecStart=${command}\n`,
+    [unit]: `[Service]\nEnvironment=ETCD_NAME=m1\nExecStart=${command}\n${state.settings ?? ''}\n`,
     '/etc/etcd/ca.crt': authority.certificate,
     '/usr/bin/etcd': '',
+    ...state.files,
   });
   await host.writePair('/etc/etcd/peer', pair);
   // The unit was written just now, so an examination in ten minutes sees only later runs.
-  const nowMs = Date.now() + (state.isEdited ? 10_000 : 600_000);
+  const nowMs = Date.now() + (state.isEdited || state.isCorrected ? 10_000 : 600_000);
+  for (const path of state.isCorrected
+    ? [unit, '/usr/bin/etcd'].flatMap((file) => [file, dirname(file)])
+    : []) {
+    await utimes(host.root + path, 1, 1);
+  }
   await installJournal(t, host, {
     etcd: runs.map((lines, index) => ({ atMs: nowMs - 20_000 * (runs.length - index), lines })),
   });
@@ -220,4 +234,71 @@ test('a working directory that systemd cannot enter is named, and not the progra
   assert.match(await fail('CHDIR', 'No such file or directory'), /WorkingDirectory .* is missing/u);
   assert.match(await fail('CHDIR', 'Permission denied'), /WorkingDirectory .* cannot be entered/u);
   assert.match(await fail('EXEC', 'No such file or directory'), /program cannot be started/u);
+});
+
+const failAtStep = (step: string, error = 'No such file or directory') => [
+  `etcd.service: Failed at step ${step} spawning /usr/bin/etcd: ${error}`,
+  `systemd: etcd.service: Main process exited, code=exited, status=200/${step}`,
+];
+const failWith = (error: string) => [started, zap('fatal', 'failed', error)];
+const noEnvironment = ['systemd: etcd.service: Failed to load environment files: No such file or directory'];
+
+test('a file that was created or changed after the failure ends its cause, and leads to a start', async (t) => {
+  const cases = [
+    ['cannot-execute', failAtStep('CHDIR', 'Permission denied'), '/srv/etcd/a', 'WorkingDirectory=/srv/etcd'],
+    ['cannot-execute', failAtStep('EXEC', 'Permission denied'), '/usr/bin/etcd', ''],
+    ['cannot-execute', failAtStep('USER', 'No such process'), '/etc/passwd', ''],
+    ['cannot-execute', failAtStep('GROUP', 'No such process'), '/etc/group', ''],
+    ['unit-environment', noEnvironment, '/etc/etcd.env', 'EnvironmentFile=/etc/etcd.env'],
+    ['missing-file', failWith('open /etc/etcd/jwt: no such file or directory'), '/etc/etcd/jwt', ''],
+    ['certificate-file', failWith('open /etc/etcd/a.key: permission denied'), '/etc/etcd/a.key', ''],
+    ['wrong-owner', failWith('open /var/lib/etcd/.touch: permission denied'), '/var/lib/etcd/a', ''],
+    [
+      'key-mismatch',
+      failWith('private key does not match public key'),
+      '/a.key',
+      'Environment=ETCD_KEY_FILE=/a.key',
+    ],
+  ] as const;
+  for (const [code, lines, path, settings] of cases) {
+    const state = { runs: [lines], settings, files: { [path]: '' } };
+    assert.ok((await judge(t, state)).codes.includes(code), `${code}: ${path} is older than the failure`);
+    const { codes, commands } = await judge(t, { ...state, isCorrected: true });
+    assert.deepEqual([codes, commands], [['member-down'], start], path);
+  }
+});
+
+test('a working directory that a mount has brought back is not missing', async (t) => {
+  const state = { runs: [failAtStep('CHDIR')], settings: 'WorkingDirectory=/srv/etcd' };
+  assert.deepEqual((await judge(t, state)).codes, ['cannot-execute']);
+  assert.deepEqual((await judge(t, { ...state, files: { '/srv/etcd/a': '' } })).codes, ['member-down']);
+});
+
+test('a failed first start has one finding, whose start has a condition and needs no second triage', async (t) => {
+  const empty = { ...hostOf(), stored: { known: true, value: undefined }, isListening: false } as const;
+  const cluster = withLocal({ ...aloneAndDown, knownFrom: ['configuration'], host: empty });
+  const gaveUp = 'systemd: etcd.service: Start request repeated too quickly.';
+  for (const lines of [
+    failWith('listen tcp 127.0.0.1:2: bind: address already in use'),
+    failWith('the moon is full'),
+    [...failAtStep('CHDIR'), gaveUp],
+    noEnvironment,
+  ]) {
+    const state = { cluster, runs: [lines], settings: 'WorkingDirectory=/usr' };
+    const { codes, first, commands } = await judge(t, state);
+    assert.equal(codes.length, 1, codes.join());
+    assert.match(stepsText(first?.next), /only if this cluster is new.*systemctl restart/u);
+    assert.doesNotMatch(commands.join(), /restart/u);
+  }
+  const served = [started, zap('info', 'ready to serve client requests')];
+  const lost = await judge(t, { cluster, runs: [served, failWith('the moon is full')] });
+  assert.ok(lost.codes.includes('members-unknown'));
+  assert.doesNotMatch(`${stepsText(lost.first?.next)} ${lost.commands}`, /systemctl restart/u);
+  assert.ok(lost.commands.includes('etcdscope recover'));
+});
+
+test('a kill without a line of the kernel names the memory limit of the unit', async (t) => {
+  const runs = [[started, 'systemd: etcd.service: Main process exited, code=killed, status=9/KILL']];
+  const { evidence } = await judge(t, { runs, settings: 'MemoryMax=48M' });
+  assert.match(evidence, /SIGKILL, perhaps .* MemoryMax=48M/u);
 });
