@@ -47,10 +47,20 @@ const namedFaults = {
   'founders-with-one-name': 2,
 };
 
+interface Game {
+  readonly name: string;
+  /** The script of package.json, if it is not `game-day`. Its folder in test/stress/ has the same name. */
+  readonly script?: string;
+  readonly flags: readonly string[];
+  readonly seeds: number;
+  readonly count: number;
+}
+
 /** A commit plays `count` of the first `seeds`, which are known to pass, so that a failure is a regression. */
-const games = [
+const games: readonly Game[] = [
   { name: 'game day', flags: [], seeds: 100, count: 5 },
   { name: 'control plane', flags: ['--control-plane'], seeds: 36, count: 3 },
+  { name: 'disagreements', script: 'disagreements', flags: [], seeds: 60, count: 4 },
   ...Object.entries(namedFaults).map(([fault, seeds]) => ({
     name: `game day, ${fault}`,
     flags: ['--fault', fault],
@@ -114,8 +124,8 @@ function readEdited({ editedFiles }: Choice, folder: string): string {
 }
 
 function listGameEntries(choice: Choice): Entry[] {
-  const isEdited = readEdited(choice, 'test/stress/game-day/') !== '';
-  return games.flatMap(({ name, flags, seeds, count }) => {
+  return games.flatMap(({ name, script = 'game-day', flags, seeds, count }) => {
+    const isEdited = readEdited(choice, `test/stress/${script}/`) !== '';
     // Seeds in a row take faults, layouts and versions in turn.
     const first = drawNumber(choice.commit, name);
     return Array.from({ length: count }, (_, index) => {
@@ -123,7 +133,7 @@ function listGameEntries(choice: Choice): Entry[] {
       return {
         name: `${name}, seed ${seed}`,
         isEdited,
-        work: { script: 'game-day', args: [...flags, '--seeds', '1', '--seed', String(seed)] },
+        work: { script, args: [...flags, '--seeds', '1', '--seed', String(seed)] },
         builds: [buildEtcd35],
         weight: 2,
         limitMinutes: 20,

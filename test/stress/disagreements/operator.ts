@@ -39,7 +39,11 @@ export function findCorrection(fault: Case, report: Report, unread: readonly Rep
  * Corrects the setting or the path. A change of the members or of the data is typed as printed, if it is printed.
  * @param guide the report that names the correction
  */
-export async function endFault({ stage, needsNewData }: Case, guide: Report | undefined, typist: Typist) {
+export async function endFault(
+  { stage, disagreement, needsNewData }: Case,
+  guide: Report | undefined,
+  typist: Typist,
+) {
   const typePrinted = async (pattern: RegExp): Promise<boolean> => {
     const line = guide?.problems[0]?.commands.find((each) => pattern.test(each) && !placeholder.test(each));
     if (guide === undefined || line === undefined) {
@@ -52,7 +56,7 @@ export async function endFault({ stage, needsNewData }: Case, guide: Report | un
     await stage.updateMember(stage.formatPeerUrl(stage.odd.host));
   }
   await stage.correct();
-  if (stage.hasEdits || !isRunning(stage.odd)) {
+  if (disagreement.needsNoRestart !== true || !isRunning(stage.odd)) {
     await stage.restartOdd();
   }
   if (needsNewData && !(await typePrinted(newDataCommand))) {

@@ -40,7 +40,8 @@ export function chooseScenario(seed: number, faultName?: string): Scenario {
   const layout = dice.pick(
     layouts
       .flatMap((each) => (each.scheme === 'https' ? [each, each] : [each, addTls(each)]))
-      .filter((each) => disagreement.fits?.(each) ?? true),
+      .filter((each) => disagreement.fits?.(each) ?? true)
+      .filter(({ growsFromOne }) => isLater || !(growsFromOne && disagreement.foundsOtherCluster)),
   );
   const drawn = { disagreement, layout, version: dice.pick(versions) };
   if (!isLater && layout.growsFromOne) {

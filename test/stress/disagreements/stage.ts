@@ -31,8 +31,6 @@ export class Stage {
   /** The other end of the changed path. */
   readonly partner: Machine;
   readonly third: Machine;
-  /** True if the correction has to edit a file. */
-  hasEdits = false;
   /** True if the member list has a wrong peer URL of the odd member. */
   isListedWrongly = false;
   readonly #scenario: Scenario;
@@ -67,7 +65,6 @@ export class Stage {
     const right = machine.host.read(path);
     machine.host.write(path, content);
     if (machine === this.odd) {
-      this.hasEdits = true;
       this.onCorrection(() => machine.host.write(path, right));
     }
   }

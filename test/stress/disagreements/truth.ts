@@ -25,7 +25,7 @@ const streamEvents = [
 
 /** Warnings of each start, stop and join. */
 const routine =
-  /single port|use of closed network|Server closed|server has been stopped|member add request|took too long/u;
+  /single port|simple token|use of closed network|Server closed|server has been stopped|member add request|took too long/u;
 
 /** The log of the running process. Empty if none runs. */
 const readRun = ({ supervisor }: Machine): string =>

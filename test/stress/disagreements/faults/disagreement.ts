@@ -16,13 +16,13 @@ export interface Disagreement {
   readonly usesNames?: true;
   /** The stage records how to take back each change. */
   cause(stage: Stage): void | Promise<void>;
-  /** True if a running member keeps running. Otherwise it is restarted after the change. */
+  /** True if the change ends open connections by itself. Otherwise a running odd member is restarted. */
   readonly needsNoRestart?: true;
   /** The moments at which etcd ignores the change. The members must confirm that. */
   readonly ignoredAt?: readonly Moment[];
   /** True if a member that only misses calls cannot know of the fault, so that its host may be healthy. */
   readonly isHiddenFromCallee?: true;
-  /** True if a founder gets another cluster id, so that its data must go. */
+  /** True if a founder gets another cluster id, so that its data must go. No seed plays it at a join. */
   readonly foundsOtherCluster?: true;
   /** The kind of fault, which the title or the evidence of the first finding must have. */
   readonly kind: RegExp;

@@ -12,7 +12,7 @@ export const identityFaults: readonly Disagreement[] = [
   {
     name: 'other-token',
     cause: (stage) => stage.set(stage.odd, { 'initial-cluster-token': 'other-token' }),
-    ignoredAt: ['join', 'later'],
+    ignoredAt: ['later'],
     foundsOtherCluster: true,
     kind: otherCluster,
     correction: /initial.cluster.token|--join|rejoin/iu,

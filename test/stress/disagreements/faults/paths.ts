@@ -26,9 +26,11 @@ function filterNetwork(stage: Stage, family: string, chain: string): void {
 }
 
 function dropCalls(stage: Stage, calls: readonly (readonly [from: Machine, to: Machine])[]): void {
-  const rules = calls.map(
-    ([from, to]) => `ip saddr ${from.host.address} ip daddr ${to.host.address} tcp dport 2380 drop`,
-  );
+  // An open stream can outlive the loss of its acknowledgements, so the responses are dropped too.
+  const rules = calls.flatMap(([{ host: from }, { host: to }]) => [
+    `ip saddr ${from.address} ip daddr ${to.address} tcp dport 2380 drop`,
+    `ip saddr ${to.address} ip daddr ${from.address} tcp sport 2380 drop`,
+  ]);
   filterNetwork(stage, 'bridge', `type filter hook forward priority 0; ${rules.join('; ')}`);
 }
 
@@ -84,7 +86,6 @@ export const pathFaults: readonly Disagreement[] = [
   {
     name: 'firewall-drops-peer-port',
     cause: (stage) => filterInput(stage, 'iif != lo tcp dport 2380 drop'),
-    needsNoRestart: true,
     kind: blocked,
     correction: filters,
   },
@@ -92,7 +93,6 @@ export const pathFaults: readonly Disagreement[] = [
     name: 'firewall-drops-replies',
     // The game's address stands for the operator's SSH connection.
     cause: (stage) => filterInput(stage, `policy drop; iif lo accept; ip saddr ${gameAddress} accept`),
-    needsNoRestart: true,
     kind: blocked,
     correction: filters,
   },

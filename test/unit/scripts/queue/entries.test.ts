@@ -53,6 +53,7 @@ test('the queue has every long file, both games, 120 hazard cells and repairs', 
   );
   const games = listArguments(queue, 'game-day').map((args) => args.includes('--control-plane'));
   assert.deepEqual(new Set(games), new Set([true, false]));
+  assert.ok(listArguments(queue, 'disagreements').length > 0);
   assert.equal(listArguments(queue, 'hazards').length, 120);
   assert.ok(listArguments(queue, 'real-hosts-repairs').length >= 2);
 });
