@@ -18,9 +18,7 @@ export async function readHostView(host: HostFiles, dataDirectory: string | unde
   if (root === '/') {
     return { root, hasAllFiles: true, hasNetwork: true };
   }
-  const [hosts, own] = await Promise.all(
-    [root, ''].map((top) => readlink(`${top}/proc/${top === '' ? 'self' : 1}/ns/net`).catch(() => undefined)),
-  );
+  const [hosts, own] = await readNamespaces(root);
   const hasProcesses = await host.exists('/proc/1');
   const hasAllFiles = hasProcesses || (dataDirectory !== undefined && (await host.exists(dataDirectory)));
   return {
@@ -29,6 +27,19 @@ export async function readHostView(host: HostFiles, dataDirectory: string | unde
     hasNetwork: hosts === undefined ? hasAllFiles && (await mayBeSameMachine(host)) : hosts === own,
   };
 }
+
+/** Unlike `hasNetwork`, it does not guess. A response from another network would say nothing about the host. */
+export async function hasProvenNetwork(host: HostFiles): Promise<boolean> {
+  const root = await host.actualPath('/');
+  const [hosts, own] = await readNamespaces(root);
+  return root === '/' || (hosts !== undefined && hosts === own);
+}
+
+/** Returns the network namespaces of the host and of this process. */
+const readNamespaces = (root: string): Promise<readonly (string | undefined)[]> =>
+  Promise.all(
+    [`${root}/proc/1`, '/proc/self'].map((path) => readlink(`${path}/ns/net`).catch(() => undefined)),
+  );
 
 /** A pod has the host's name exactly when it has the host's network. A rescue system has another name, too. */
 async function mayBeSameMachine(host: HostFiles): Promise<boolean> {

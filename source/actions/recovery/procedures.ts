@@ -142,7 +142,7 @@ function listRescueProcedures(
 function listAddressProcedures(etcd: HostEtcd | undefined): readonly RecoveryProcedure[] {
   const words = etcd?.isChosenByEndpoint ? ['triage'] : ['repair', '--dry-run'];
   const text =
-    'Here: give the host its old address again, or move the member. This shows the choices if no quorum is left';
+    'Here: see whether the member can move to the present address of this host. This shows the choices if no quorum is left';
   const lines = [onExamined(...words)];
   return [{ title: 'Correct the address first', steps: [{ text, lines }] }];
 }

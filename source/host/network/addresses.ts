@@ -1,3 +1,4 @@
+import { BlockList, isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { readEnvironment } from '../../base/current-run.js';
 import { type HostFiles, readText } from '../host-files.js';
@@ -100,4 +101,12 @@ export async function listDefaultDevices(
 ): Promise<readonly string[]> {
   const [path, pattern] = defaultRoutes[family];
   return [...(await readText(host, path)).matchAll(pattern)].flatMap(([, device]) => device ?? []);
+}
+
+export const familyOf = (address: string) => (isIP(address) === 6 ? 'ipv6' : 'ipv4');
+
+export function isInSubnet(other: string, { address, prefixLength }: HostAddress): boolean {
+  const subnet = new BlockList();
+  subnet.addSubnet(address, prefixLength, familyOf(other));
+  return subnet.check(other, familyOf(other));
 }

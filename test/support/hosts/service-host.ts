@@ -13,6 +13,7 @@ import type { StartCause } from '../../../source/triage/evidence/start/cause.js'
 import { adviseOnCause } from '../../../source/triage/rules/start/correction.js';
 import { type EtcdVersion, findEtcd } from '../etcd/etcd-binaries.js';
 import { freePorts } from '../network/free-ports.js';
+import { fakeOtherHosts } from './fake-network.js';
 import { tree } from './searching.js';
 
 /** Undefined removes one of the usual flags. */
@@ -55,6 +56,7 @@ export interface ServiceHost {
 const unitPath = '/etc/systemd/system/etcd.service';
 
 export async function createServiceHost(t: TestContext, version: EtcdVersion): Promise<ServiceHost> {
+  fakeOtherHosts(t);
   const runs: Run[] = [];
   t.after(() => Promise.all(runs.map((run) => run.stop())));
   const { root, write } = await tree(t);

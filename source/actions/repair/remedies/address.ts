@@ -57,7 +57,7 @@ export const findAddressRemedy: FindRemedy = async (finding, context) => {
     outdatedPeerUrls: listOutdatedPeerUrls(evidence),
   };
   const [own, ofPeers] = await Promise.all([findOwnMoves(member, context), findPeerMoves(context)]);
-  if ('reason' in own) {
+  if (own === undefined || 'reason' in own) {
     return own;
   }
   if (own.size === 0) {
@@ -73,7 +73,7 @@ export const findAddressRemedy: FindRemedy = async (finding, context) => {
   if (reused !== undefined) {
     return refuseMove(
       `${reused[1]} is also the old address of another member`,
-      'Give each host its old address, or an address that no member has had',
+      'Give this host an address that no member has had. If hosts have swapped addresses, swap them back',
     );
   }
   const files = await planFileUpdates(member, moves, context);

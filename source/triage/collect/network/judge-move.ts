@@ -1,23 +1,32 @@
 /** Decides whether this host has moved from a lost address, and to which address. Repairs and advice both ask here. */
 
-import { BlockList, isIP } from 'node:net';
+import { isIP } from 'node:net';
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import {
+  familyOf,
   type HostAddress,
   type HostNetwork,
+  isInSubnet,
   listDefaultDevices,
   readNetwork,
 } from '../../../host/network/addresses.js';
 import { parseUrls } from '../../../host/network/flag-urls.js';
-import type { MoveObstacle, MoveVerdict } from '../../evidence/network/move.js';
+import {
+  type AddressHolder,
+  type MoveObstacle,
+  type MoveVerdict,
+  mayBeServed,
+} from '../../evidence/network/move.js';
 import { type AddressFiles, readAddressFiles } from './address-files.js';
+import { findHolder, type PortProbe } from './address-holder.js';
 
 interface AddressFacts extends AddressFiles, HostNetwork {
   /** The address that the host no longer has. */
   readonly lost: string;
+  readonly holder: AddressHolder | undefined;
   /** The hosts in etcd's own URLs. Undefined on a master with an external etcd. */
   readonly ofEtcd: readonly string[] | undefined;
 }
@@ -31,9 +40,15 @@ export async function findMove(
   host: HostFiles,
   etcd: HostEtcd | undefined,
   lost: string,
+  probe?: PortProbe,
 ): Promise<MoveVerdict> {
-  const facts = await readAddressFacts(host, etcd, lost);
-  const devices = await listDefaultDevices(host, familyOf(lost));
+  const facts = await readAddressFacts(host, etcd, lost, probe);
+  return { ...chooseAddress(facts, await listDefaultDevices(host, familyOf(lost))), holder: facts.holder };
+}
+
+/** @param devices the interfaces of the default route */
+function chooseAddress(facts: AddressFacts, devices: readonly string[]): MoveVerdict {
+  const { lost } = facts;
   const neighbours = facts.addresses.filter((each) => isInSubnet(lost, each));
   const routed = facts.addresses.filter(({ device }) => devices.includes(device));
   const isOwn = (each: HostAddress): boolean => ruleOutAddress(each, facts) === undefined;
@@ -55,32 +70,41 @@ export async function judgeMove(
   etcd: HostEtcd | undefined,
   lost: string,
   address: string,
+  probe: PortProbe | undefined,
 ): Promise<MoveVerdict> {
-  const facts = await readAddressFacts(host, etcd, lost);
+  const facts = await readAddressFacts(host, etcd, lost, probe);
   const present = facts.addresses.find((each) => each.address === address);
-  return present === undefined
-    ? { kind: 'absent', lost, candidate: address, reason: `this host does not have ${address}` }
-    : judge(present, facts);
+  if (present !== undefined) {
+    return { ...judge(present, facts), holder: facts.holder };
+  }
+  const holder = await findHolder(host, etcd, address, probe);
+  return { kind: 'absent', lost, candidate: address, holder, reason: `this host does not have ${address}` };
 }
 
 async function readAddressFacts(
   host: HostFiles,
   etcd: HostEtcd | undefined,
   lost: string,
+  probe: PortProbe | undefined,
 ): Promise<AddressFacts> {
   const [files, { addresses, links }] = await Promise.all([readAddressFiles(host), readNetwork()]);
+  const isBack = addresses.some(({ address }) => address === lost);
   const flags = [...(etcd?.settings ?? [])].flatMap(([flag, urls]) => (flag.endsWith('-urls') ? urls : []));
   return {
     ...files,
     addresses: addresses.filter(({ address }) => isIP(address) === isIP(lost)),
     links,
     lost,
+    holder: isBack ? undefined : await findHolder(host, etcd, lost, probe),
     ofEtcd: etcd && parseUrls('', [...etcd.peerUrls, ...flags].join()).map((url) => url.host),
   };
 }
 
 function judge(candidate: HostAddress, facts: AddressFacts): MoveVerdict {
-  const obstacle = ruleOutMove(facts) ?? ruleOutAddress(candidate, facts);
+  const ofAddress = ruleOutAddress(candidate, facts);
+  // A load balancer is expected to respond.
+  const isOfBalancer = ofAddress?.kind === 'lost-is-endpoint' && facts.holder !== undefined;
+  const obstacle = isOfBalancer ? ofAddress : (ruleOutMove(facts) ?? ofAddress);
   const doubt = explainDoubt(candidate, facts);
   return obstacle === undefined
     ? { address: candidate.address, doubt: doubt && safeText(doubt) }
@@ -88,13 +112,22 @@ function judge(candidate: HostAddress, facts: AddressFacts): MoveVerdict {
 }
 
 /** Finds the proof that the host has not moved, whichever other addresses it has. */
-function ruleOutMove({ lost, floating, configured, addresses }: AddressFacts): MoveObstacle | undefined {
+function ruleOutMove(facts: AddressFacts): MoveObstacle | undefined {
+  const { lost, holder, floating, configured, addresses } = facts;
   if (floating.has(lost)) {
     const reason = `${lost} is a floating address in ${safeText(floating.get(lost) ?? '')}`;
     return { kind: 'lost-floats', lost, reason };
   }
   if (addresses.some(({ address }) => address === lost)) {
     return { kind: 'lost-is-back', lost, reason: `this host has ${lost} again` };
+  }
+  // A clone of a running host would take over its member, or become a second cluster.
+  if (mayBeServed(holder)) {
+    return {
+      kind: holder.kind === 'member' ? 'lost-is-member' : 'lost-is-served',
+      lost,
+      reason: holder.reason,
+    };
   }
   const path = configured.get(lost);
   return path === undefined
@@ -168,12 +201,4 @@ function explainDoubt(candidate: HostAddress, facts: AddressFacts): string | und
     (link) => !addresses.some((each) => each.device === link && ruleOutAddress(each, facts) === undefined),
   );
   return bare && `the link ${bare} has no address of its own, ${consequence}`;
-}
-
-const familyOf = (address: string) => (isIP(address) === 6 ? 'ipv6' : 'ipv4');
-
-function isInSubnet(lost: string, { address, prefixLength }: HostAddress): boolean {
-  const subnet = new BlockList();
-  subnet.addSubnet(address, prefixLength, familyOf(lost));
-  return subnet.check(lost, familyOf(lost));
 }

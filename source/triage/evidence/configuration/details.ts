@@ -3,7 +3,7 @@
 import type { FlagProblem } from '../../../etcd/distributions/etcd-flags.js';
 import type { IgnoredKey } from '../../../etcd/distributions/ignored-keys.js';
 import type { Firewall } from '../network/firewall.js';
-import type { MoveVerdict } from '../network/move.js';
+import type { HoldingMember, MoveVerdict, Twin } from '../network/move.js';
 
 export type ConfigurationDetails =
   CertificateDetails | FileDetails | FlagDetails | NetworkDetails | ProcessDetails;
@@ -129,6 +129,7 @@ export type NetworkDetails =
   | { readonly kind: 'full-port'; readonly port: number; readonly culprit: string | undefined }
   | { readonly kind: 'absent-address'; readonly address: string; readonly unit: string }
   | LostAddress
+  | ForeignAddress
   | FirstStartFault;
 
 export interface LostAddress {
@@ -141,6 +142,17 @@ export interface LostAddress {
   readonly lacksWal: boolean;
   /** The member's entry in the member list of its own data. */
   readonly entry: { readonly name: string; readonly peerUrls: readonly string[] } | undefined;
+}
+
+/** The address of another member, in the settings of this host. */
+export interface ForeignAddress {
+  readonly kind: 'foreign-address';
+  readonly address: string;
+  readonly holder: HoldingMember | Twin;
+  readonly flags: readonly string[];
+  /** The names in these flags that resolve to the address. */
+  readonly names: readonly string[];
+  readonly hasWal: boolean;
 }
 
 /** A fault in the peer URLs that only a member without data reads. */

@@ -8,7 +8,7 @@ import type { StoredObject } from '../../../kubernetes/objects/object-source.js'
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import type { RepeatedError } from '../logs/evidence.js';
 import type { Firewall } from '../network/firewall.js';
-import type { MoveObstacle } from '../network/move.js';
+import type { MoveVerdict } from '../network/move.js';
 import type { StartCause } from '../start/cause.js';
 import type { EndpointEvidence } from './endpoint/evidence.js';
 import type { KubeadmNode } from './kubeadm-node.js';
@@ -310,8 +310,8 @@ export interface HostApiServer {
   readonly deadProbe?: { readonly name: string; readonly endpoint: string } | undefined;
   /** Its `--advertise-address`, if no interface of this host has that address. */
   readonly lostAddress?: string | undefined;
-  /** The reason why the master cannot move away from `lostAddress`. */
-  readonly moveObstacle?: MoveObstacle | undefined;
+  /** Whether the master can move away from `lostAddress`. Set together with that address. */
+  readonly move?: MoveVerdict | undefined;
   /** Its `--advertise-address`, which names its key in etcd. */
   readonly address: string | undefined;
   /** Without that flag: the addresses of this host, one of which names the key. */

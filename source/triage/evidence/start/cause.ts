@@ -92,6 +92,11 @@ export interface StartCause {
   readonly path?: string | undefined;
   /** Set if etcd may start in spite of it. */
   readonly isNoFailure?: true;
+  /**
+   * Set if the settings may describe a member on another host, which triage then takes for this host's member. No step
+   * may start or join that member here. The value names this host's etcd in a title.
+   */
+  readonly realName?: string;
   /** Set if only a log line shows it. */
   readonly witness?: Witness;
   /** Set if only the log shows a cause that the other checks also find while it exists. */
@@ -212,6 +217,8 @@ export const isPending = ({ id }: StartCause): boolean => id === 'start-pending'
 /** True if the member's process runs, but is frozen or cannot be reached. The member needs no restart. */
 export const isFrozenOrBlocked = ({ id }: StartCause): boolean =>
   id === 'port-blocked' || id === 'process-frozen' || id === 'cgroup-frozen';
+
+export const mayBeOtherMember = ({ realName }: StartCause): boolean => realName !== undefined;
 
 export const needsNoRestart = (cause: StartCause): boolean => 'needsNoRestart' in cause;
 

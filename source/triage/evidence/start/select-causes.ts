@@ -5,7 +5,14 @@ import { memberLabel } from '../cluster/responding-members.js';
 import { createMountCause } from '../disk/mounts.js';
 import { chainFacts } from '../facts.js';
 import { findLocal, findMemberOnHost } from '../host/own-member.js';
-import { hasCorrection, isMisdirected, isPending, needsReplacementData, type StartCause } from './cause.js';
+import {
+  hasCorrection,
+  isMisdirected,
+  isPending,
+  mayBeOtherMember,
+  needsReplacementData,
+  type StartCause,
+} from './cause.js';
 import { createUnknownCause } from './last-lines.js';
 import {
   describeJoinObstacle,
@@ -83,12 +90,9 @@ export function selectCauses(
   const corrections = found.filter(
     (cause) => hasCorrection(cause) && cause.concerns !== 'unknown' && (!isPending(cause) || mayStart),
   );
-  // Without its volume, the directory says nothing about the member's real data.
-  if (corrections.some(({ id }) => id === 'unmounted-directory')) {
-    return corrections.filter(({ id }) => !missingMountSymptoms.includes(id));
-  }
-  if (corrections.some(isMisdirected)) {
-    return corrections.filter(({ id }) => !wrongDirectorySymptoms.includes(id));
+  const beforeData = selectBeforeData(corrections);
+  if (beforeData !== undefined) {
+    return beforeData;
   }
   const absent = findValue(local?.absentMounts) ?? [];
   if (
@@ -123,6 +127,18 @@ export function selectCauses(
   const known = [...corrections, ...damages];
   const rest = causes.filter(({ concerns }) => concerns === 'unknown' || concerns === 'self-repair');
   return [known, rest].find(({ length }) => length > 0) ?? explainRunning(evidence, dismissed);
+}
+
+/** Returns the causes if the data cannot be judged before they are corrected. */
+function selectBeforeData(corrections: readonly StartCause[]): readonly StartCause[] | undefined {
+  // Without its volume, the directory says nothing about the member's real data.
+  if (corrections.some(({ id }) => id === 'unmounted-directory')) {
+    return corrections.filter(({ id }) => !missingMountSymptoms.includes(id));
+  }
+  if (corrections.some(isMisdirected)) {
+    return corrections.filter(({ id }) => !wrongDirectorySymptoms.includes(id));
+  }
+  return corrections.some(mayBeOtherMember) ? corrections.filter(mayBeOtherMember) : undefined;
 }
 
 /** Explains a member that runs, and does not serve although the others have a quorum. */

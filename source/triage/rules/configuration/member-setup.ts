@@ -1,6 +1,7 @@
 /** Reports faults in the addresses, ports, certificates and files of this host's member while it responds. */
 
 import { safeText } from '../../../base/text/safe-text.js';
+import { listStopCommands } from '../../../etcd/distributions/printed-steps.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { message, setting } from '../../../messages/message.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
@@ -12,9 +13,18 @@ import {
   isSilentAtAdvertisedUrl,
   listOutdatedPeerUrls,
 } from '../../evidence/host/own-member.js';
-import { isOfCertificate, isOutOfConnections, type StartCause } from '../../evidence/start/cause.js';
+import {
+  isOfCertificate,
+  isOutOfConnections,
+  mayBeOtherMember,
+  type StartCause,
+} from '../../evidence/start/cause.js';
+import type { Advice } from '../../result/finding.js';
+import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { describeCorrection } from '../start/correction.js';
+import { commandsOf } from '../steps/member-commands.js';
+import { describeStop, triageAgain } from '../steps/stop-first.js';
 
 const consequences = {
   'member-address-unusable': 'etcd runs, but whatever uses that address cannot reach it',
@@ -85,17 +95,38 @@ function reportCause(evidence: ClusterEvidence, name: string, cause: StartCause)
   const isEdited = listOutdatedPeerUrls(evidence).length > 0;
   const ofNetwork = isOfCertificate(cause) ? 'member-certificate-unusable' : 'member-address-unusable';
   const code = dataCodes[cause.id] ?? ofNetwork;
+  const isFailure = cause.id === 'address-missing' && !isEdited && !cause.isNoFailure;
   return {
-    severity: cause.id in dataCodes || (cause.id === 'address-missing' && !isEdited) ? 'critical' : 'warning',
+    severity: cause.id in dataCodes || isFailure ? 'critical' : 'warning',
     code,
     cause: cause.id,
     ...(cause.id === 'address-missing' && { traits: ['about-lost-address'] }),
     subject: name,
-    title: `${name}: ${cause.title}`,
-    why: consequences[code],
+    title: `${cause.realName ?? name}: ${cause.title}`,
     evidence: cause.evidence,
-    ...describeCorrection(cause, findLocal(evidence)?.etcd),
+    ...adviseOnSetup(evidence, cause, consequences[code]),
   };
+}
+
+function adviseOnSetup(
+  evidence: ClusterEvidence,
+  cause: StartCause,
+  why: string,
+): Advice & { readonly why: string } {
+  const etcd = findLocal(evidence)?.etcd;
+  const correction = describeCorrection(cause, etcd);
+  if (etcd !== undefined && mayBeOtherMember(cause) && !cause.isNoFailure) {
+    return {
+      why: 'etcd does not start with these settings, and the response at that address comes from another host',
+      ...joinAdvice(buildStep(describeStop({ etcd }), ...listStopCommands(etcd)), correction, triageAgain),
+    };
+  }
+  return cause.details?.kind === 'foreign-address'
+    ? {
+        why: 'clients that use that address reach the other member',
+        ...joinAdvice(correction, message`restart etcd: ${commandsOf(evidence).restart}`),
+      }
+    : { why, ...correction };
 }
 
 const reportAdvertised = (member: MemberEvidence): Verdict<Code> => ({

@@ -16,7 +16,7 @@ export const messageAdvice: Readonly<Record<CorrectableMessageId, Text>> = {
   'out-of-memory': 'free memory on this host, or raise the memory limit of etcd',
   'open-files': 'raise LimitNOFILE in the unit of etcd, or of the container runtime',
   'address-missing':
-    'give the host its address back; or change the flags, the certificates and the peer URL of the member',
+    'put an address of this host into the URLs that etcd listens on. If the host has moved, also change the certificates and the peer URL of the member',
   'port-in-use': message`find that process with "${hostCommand('ss', '-ltnp')}", and stop it or give it another port`,
   'port-forbidden': 'allow the port in SELinux or AppArmor, or use a port above 1023',
   'data-locked': 'stop the other etcd that uses this data directory',
@@ -55,7 +55,7 @@ export const messageAdvice: Readonly<Record<CorrectableMessageId, Text>> = {
   'database-locked':
     'stop any other process that has member/snap/db open. If there is none, wait: a large database takes minutes on a slow disk',
   'not-a-member':
-    'give the host its former name and address back. Otherwise let it join again, or run the only server once with --cluster-reset',
+    'if the host was renamed, give it its former name back. Otherwise let it join again, or run the only server once with --cluster-reset',
   'no-quorum':
     'start the other members. If they run, check the network to their peer ports, and the peer certificates',
   'kubelet-swap': message`turn swap off with "${hostCommand('swapoff', '-a')}", and in /etc/fstab; or set failSwapOn: false in the configuration of the kubelet`,

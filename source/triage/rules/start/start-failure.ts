@@ -40,6 +40,7 @@ import {
   isOfCertificate,
   isOutOfConnections,
   isPending,
+  mayBeOtherMember,
   needsNoRestart,
   needsReplacementData,
   type StartCause,
@@ -64,7 +65,7 @@ import {
   listSafeStartCommands,
   listWalMoveCommands,
 } from '../steps/member-commands.js';
-import { afterStop, findMemberToStop } from '../steps/stop-first.js';
+import { afterStop, findMemberToStop, triageAgain } from '../steps/stop-first.js';
 import { findCauseLink } from './cause-link.js';
 import { adviseOnCause, describeCorrection, includesStart } from './correction.js';
 import {
@@ -129,7 +130,7 @@ function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>
       ...describeCause(cause.id, name),
       ...(isOutOfConnections(cause) && { traits: ['blames-no-file'] }),
       link: findCauseLink(cause),
-      title: `${name} ${describeFailure(down, cause)}: ${cause.title}`,
+      title: `${cause.realName ?? name} ${describeFailure(down, cause)}: ${cause.title}`,
       why: index === 0 ? describeConsequence(evidence, down, start) : '',
       evidence: cause.id === 'peer-scheme' ? addListedUrls(evidence, cause) : cause.evidence,
       next: steps.length === 0 ? 'see the next finding' : steps,
@@ -216,11 +217,7 @@ function judgeServingWithoutDisk(evidence: ClusterEvidence): Verdict<CauseId> | 
     title: `${memberLabel(member)} runs without its data: ${cause.title}`,
     why: 'etcd has started on the directory below the mount point, and clients get its data in place of the real data',
     evidence: cause.evidence,
-    ...joinAdvice(
-      buildStep('stop etcd', ...listStopCommands(etcd)),
-      adviseOnCause(cause, etcd),
-      buildStep('run triage again, which shows how to start the member', onExamined('triage')),
-    ),
+    ...joinAdvice(buildStep('stop etcd', ...listStopCommands(etcd)), adviseOnCause(cause, etcd), triageAgain),
   };
 }
 
@@ -370,6 +367,9 @@ function suggestRemedy(
   evidence: ClusterEvidence,
   down: DownMember,
 ): (Partial<Advice> & { readonly note?: Text }) | undefined {
+  if (down.causes.some(mayBeOtherMember)) {
+    return triageAgain;
+  }
   if (hasCompetingCluster(evidence) && !hasQuorum(evidence)) {
     return suggestWithoutQuorum(evidence, '');
   }
@@ -393,8 +393,7 @@ function suggestRemedy(
   if (down.causes.some(needsReplacementData) || (down.data === 'ahead' && !down.causes.some(isMisdirected))) {
     return hasQuorum(evidence) ? suggestRejoin(evidence, down) : suggestRescue(evidence, down);
   }
-  const isStartedByKubelet = down.isRunning || distributionOf(down.etcd.installation).isManaged;
-  if (down.causes.some(isOfKubelet) && isStartedByKubelet && findMemberToStop(evidence) === undefined) {
+  if (waitsForKubelet(down) && findMemberToStop(evidence) === undefined) {
     return { next: `restart the kubelet, which starts ${nameOf(down)}` };
   }
   if (
@@ -405,6 +404,9 @@ function suggestRemedy(
   }
   return suggestStart(evidence, down);
 }
+
+const waitsForKubelet = ({ causes, isRunning, etcd }: DownMember): boolean =>
+  causes.some(isOfKubelet) && (isRunning || distributionOf(etcd.installation).isManaged);
 
 function suggestFirstStart(evidence: ClusterEvidence, down: DownMember): Advice | undefined {
   if (
@@ -496,10 +498,7 @@ function suggestRescue(evidence: ClusterEvidence, down: DownMember): Advice {
   }
   const walMove = listWalMoveCommands(down);
   if (walMove.length > 0) {
-    return joinAdvice(
-      buildStep('stop etcd, and move the WAL', ...walMove),
-      buildStep('run triage again, which shows how to start the member', onExamined('triage')),
-    );
+    return joinAdvice(buildStep('stop etcd, and move the WAL', ...walMove), triageAgain);
   }
   if (!isDamaged(down)) {
     const wait = message`leave ${name} as it is until the others have a quorum, then ${isManagedCluster(evidence) ? 'run triage again, which shows how to join it' : message`join it again: ${onExamined('rejoin')}`}`;

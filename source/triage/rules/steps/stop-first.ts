@@ -22,7 +22,12 @@ import {
   nameOf,
 } from '../../evidence/host/down-member.js';
 import { findLocal } from '../../evidence/host/own-member.js';
-import { hasCorrection, isFrozenOrBlocked, isMisdirected } from '../../evidence/start/cause.js';
+import {
+  hasCorrection,
+  isFrozenOrBlocked,
+  isMisdirected,
+  mayBeOtherMember,
+} from '../../evidence/start/cause.js';
 import { canJoinByStart, listStartDoubts } from '../../evidence/start/start-doubt.js';
 import { type Advice, type Finding, listSteps } from '../../result/finding.js';
 import type { RuleId } from '../../result/rule-id.js';
@@ -37,6 +42,7 @@ function isStartWithheld(evidence: ClusterEvidence, down: DownMember): boolean {
   if (
     etcd.forceNewClusterIn !== undefined ||
     isDamaged(down) ||
+    causes.some(mayBeOtherMember) ||
     causes.some(({ id }) => id === 'unmounted-directory' || id === 'missing-wal') ||
     listStartDoubts(evidence, down).length > 0 ||
     (hasCompetingCluster(evidence) && !hasQuorum(evidence))
@@ -152,7 +158,10 @@ export function restoreStop(finding: Finding, evidence: ClusterEvidence): Findin
   return hasStop ? finding : prependStop(finding, down, triageAgain);
 }
 
-const triageAgain = buildStep('run triage again, which shows how to start the member', onExamined('triage'));
+export const triageAgain = buildStep(
+  'run triage again, which shows how to start the member',
+  onExamined('triage'),
+);
 
 /** The kubelet would run a copy of the manifest in place of the parked file. */
 const listStop = ({ causes, etcd }: DownMember): readonly TypedCommand[] => [
@@ -160,7 +169,7 @@ const listStop = ({ causes, etcd }: DownMember): readonly TypedCommand[] => [
   ...listStopCommands(etcd),
 ];
 
-function describeStop({ etcd }: DownMember): Text {
+export function describeStop({ etcd }: Pick<DownMember, 'etcd'>): Text {
   const parking = findParking(etcd);
   const note = parking === undefined ? '' : `. Make any edit of its manifest in ${safeText(parking.parked)}`;
   return `stop etcd, so that it does not start by itself${note}`;

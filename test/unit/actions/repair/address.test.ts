@@ -18,7 +18,7 @@ import { omitObjects } from '../../../../source/triage/collect/kubernetes/observ
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { reportUnknown, toFinding } from '../../../../source/triage/rules/rule.js';
 import { createAuthority } from '../../../support/etcd/certificates.js';
-import { fakeNetwork } from '../../../support/hosts/fake-network.js';
+import { fakeNetwork, fakeOtherHosts } from '../../../support/hosts/fake-network.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import {
   allDown,
@@ -265,10 +265,38 @@ test('the check passes after each edit of a move, and fails once the host has it
 test('the check refuses a clone, and doubts a move to another network while a link is down', async (t) => {
   const { check } = await createMaster(t, [`eth0 ${moved}/30`, 'eth1 down']);
   assert.equal(await check(), 'doubted');
-  const original = createServer().listen(0, '127.0.0.1');
+  const original = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
   t.after(() => original.close());
   await once(original, 'listening');
   assert.equal(await check('127.0.0.1', (original.address() as AddressInfo).port), 'refused');
+});
+
+test('no move is planned away from the address of another member, or of a host that serves it', async (t) => {
+  const { tree, plan } = await createMaster(t);
+  const original = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+  t.after(() => original.close());
+  await once(original, 'listening');
+  fakeOtherHosts(t, { [old]: (original.address() as AddressInfo).port });
+  assert.equal(await plan(), undefined);
+  assert.equal(classify(await plan(aloneAndDown, { ...noChoices, isNewCluster: true })), 'refusal');
+
+  original.close();
+  assert.equal(classify(await plan()), 'remedy', 'a machine without that port is no reason to stay');
+
+  const etcd = (listFiles(moved)[`${manifests}/etcd.yaml`] ?? '')
+    .replace('--initial-cluster=', `--initial-cluster=m0=https://${old}:2380,`)
+    .replace(`127.0.0.1:2379,https://${moved}`, `127.0.0.1:2379,https://${old}`);
+  await tree.write({
+    [`${manifests}/etcd.yaml`]: etcd.replace(
+      `--listen-peer-urls=https://${moved}`,
+      '--listen-peer-urls=https://127.0.0.1',
+    ),
+  });
+  assert.equal(await plan(), undefined);
+  assert.equal(
+    classify(await plan(downWithQuorum, { ...noChoices, joinUrl: 'https://127.0.0.1:1' })),
+    'refusal',
+  );
 });
 
 const changingEtcd = (change: (etcd: ClusterEvidence) => ClusterEvidence) => (diagnosis: RemedyContext) => ({

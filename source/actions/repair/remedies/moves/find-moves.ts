@@ -13,7 +13,9 @@ import { findValue } from '../../../../host/probe-result.js';
 import { hostCommand, onExamined } from '../../../../messages/typed-command.js';
 import { adviseOnMove } from '../../../../triage/advise.js';
 import { findHostEtcd, findLocal } from '../../../../triage/evidence/host/own-member.js';
+import { mayBeServed } from '../../../../triage/evidence/network/move.js';
 import { findMove, listLostAddresses, type Member } from '../../../../triage/probe-host.js';
+import { hasChoice } from '../../choices.js';
 import { type Refusal, type RemedyContext, refuse } from '../../remedy.js';
 
 /** The new address by old address. */
@@ -34,20 +36,28 @@ const listAddresses = (urls: readonly string[]): readonly string[] =>
 export const refuseMove = (reason: string, text: string): Refusal =>
   refuse(safeText(reason), safeText(text), [hostCommand('ip', '-brief', 'address'), onExamined('repair')]);
 
-/** @param member undefined on a master with an external etcd */
+/**
+ * Undefined if an address is in use on another host, so that `repair` has no remedy.
+ * @param member undefined on a master with an external etcd
+ */
 export async function findOwnMoves(
   member: Member | undefined,
-  { host, kubernetes }: RemedyContext,
-): Promise<Moves | Refusal> {
+  { host, kubernetes, choices }: RemedyContext,
+): Promise<Moves | Refusal | undefined> {
   // On a host with a member, etcd's flags decide, because the API server may advertise the address of a load balancer.
   const lost = member
     ? await listLostAddresses(member)
     : [kubernetes?.hostApiServer?.lostAddress ?? []].flat().map(canonicalHost);
   const moves = new Map<string, string>();
   for (const old of lost) {
-    const move = await findMove(host, member?.etcd, old);
+    const move = member
+      ? await findMove(host, member.etcd, old)
+      : (kubernetes?.hostApiServer?.move ?? (await findMove(host, undefined, old)));
     if ('reason' in move) {
-      return refuseMove(`this host has lost ${old}, but ${move.reason}`, capitalize(adviseOnMove(move)));
+      // A refusal would replace the steps of the finding, which has the correction.
+      return mayBeServed(move.holder) && !hasChoice(choices)
+        ? undefined
+        : refuseMove(`this host lacks ${old}, but ${move.reason}`, capitalize(adviseOnMove(move)));
     }
     moves.set(old, move.address);
   }

@@ -1,9 +1,9 @@
 import { Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { isMissingRecord, searchSrv } from '../../../../../node-core/shared/srv-search.js';
-import { lookupInChild } from '../../../../base/lookup-in-child.js';
-import { canonicalHost, resolveLocalhost } from '../../../../host/network/address-syntax.js';
+import { resolveLocalhost } from '../../../../host/network/address-syntax.js';
 import { type FlagUrl, formatUrl, isValidUrl, parseUrls } from '../../../../host/network/flag-urls.js';
+import { dnsTimeoutMs, resolveHost } from '../../../../host/network/resolve-host.js';
 import { describeSetting } from '../../../../host/setting-sources.js';
 import type { FirstStartFault } from '../../../evidence/configuration/details.js';
 import { listFacts } from '../../../evidence/facts.js';
@@ -130,8 +130,6 @@ export async function checkDiscoveredName(member: Member): Promise<StartCause | 
       });
 }
 
-const dnsTimeoutMs = 2_000;
-
 /** Compares the advertised peer URLs of a new member with DNS, as etcd does at a first start. */
 export async function checkPeerNames(member: Member): Promise<Result | undefined> {
   const { settings, hasWal, isComplete, view, launch } = member;
@@ -229,15 +227,3 @@ const mayShareAddress = (one: ResolvedUrl, other: ResolvedUrl): boolean =>
 
 const formatResolved = (url: ResolvedUrl): string =>
   isIP(url.host) === 0 ? `${formatUrl(url)} (${url.addresses.join(', ') || 'not resolved'})` : formatUrl(url);
-
-async function resolveHost(name: string): Promise<readonly string[]> {
-  if (isIP(name) !== 0) {
-    return [name];
-  }
-  return new Promise((resolve) => {
-    setTimeout(resolve, dnsTimeoutMs, []).unref();
-    lookupInChild(name, { all: true }, (_error, found) =>
-      resolve(Array.isArray(found) ? found.map(({ address }) => canonicalHost(address)) : []),
-    );
-  });
-}

@@ -1,8 +1,9 @@
-/** Finds addresses that etcd listens on, and that the host no longer has. */
+/** Finds addresses that etcd listens on, and that the host lacks. */
 
 import { isIP } from 'node:net';
 import { filterAsync } from '../../../../base/collections.js';
 import { formatList } from '../../../../base/text/format-list.js';
+import { safeText } from '../../../../base/text/safe-text.js';
 import { distributionOf, supervisorOf } from '../../../../etcd/distributions/registry.js';
 import { readCertificates } from '../../../../host/credentials/certificates.js';
 import { findCertificateDirectory } from '../../../../host/credentials/directory.js';
@@ -15,11 +16,25 @@ import { type FlagUrl, parseUrls } from '../../../../host/network/flag-urls.js';
 import { canBind, hasAddress } from '../../../../host/network/local-address.js';
 import { readLines } from '../../../../host/setting-sources.js';
 import { directoryOf } from '../../../../host/shell-words.js';
+import { isMember } from '../../../evidence/network/move.js';
 import { findMove } from '../../network/judge-move.js';
-import { hasPeers, hostCause, listListeners, type Member, type Result, readOwnEntry } from '../member.js';
+import {
+  hasPeers,
+  hostCause,
+  listListeners,
+  type Member,
+  type Result,
+  type Results,
+  readOwnEntry,
+} from '../member.js';
+import { checkAdvertised, reportForeign } from './foreign-addresses.js';
 
-export async function checkAddresses(member: Member): Promise<readonly Result[]> {
-  return Promise.all((await listLostAddresses(member)).map((address) => reportMissing(member, address)));
+export async function checkAddresses(member: Member): Promise<Results> {
+  const lost = await listLostAddresses(member);
+  return Promise.all([
+    ...lost.map((address) => reportMissing(member, address)),
+    checkAdvertised(member, lost),
+  ]);
 }
 
 export async function listLostAddresses(member: Member): Promise<readonly string[]> {
@@ -45,6 +60,11 @@ async function listNeededUrls(member: Member): Promise<readonly FlagUrl[]> {
 }
 
 async function reportMissing(member: Member, address: string): Promise<Result> {
+  const move = await findMove(member.host, member.etcd, address);
+  if (isMember(move.holder) && listListeners(member).some(({ host }) => host === address)) {
+    return reportForeign(member, address, move.holder, true);
+  }
+  const mayBeClone = 'reason' in move && move.kind === 'lost-is-served';
   const present = (await readNetwork()).addresses.map((each) => each.address);
   const { places, certificates } = await findMentions(member.host, listEtcdFiles(member), address);
   const named = [
@@ -56,7 +76,7 @@ async function reportMissing(member: Member, address: string): Promise<Result> {
     `${address} is in ${formatList(named) || "the member's data"}`,
   ];
   const { etcdUnit } = supervisorOf(member.etcd);
-  if (member.hasWal === false && etcdUnit !== undefined) {
+  if (member.hasWal === false && etcdUnit !== undefined && !mayBeClone) {
     const title = `this host does not have the address ${address}`;
     return hostCause('address-missing', {
       title,
@@ -64,11 +84,14 @@ async function reportMissing(member: Member, address: string): Promise<Result> {
       details: { kind: 'absent-address', address, unit: etcdUnit },
     });
   }
-  const move = await findMove(member.host, member.etcd, address);
   const entry = await readOwnEntry(member);
   return hostCause('address-missing', {
-    title: `this host no longer has the address ${address}`,
+    title:
+      move.holder === undefined
+        ? `this host no longer has the address ${address}`
+        : `its address ${address} is in use on another host`,
     evidence,
+    ...(mayBeClone && { realName: safeText(member.etcd.name ?? 'etcd') }),
     details: {
       kind: 'lost-address',
       address,

@@ -1,14 +1,16 @@
+import { safeText } from '../../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
 import { distributionOf, supervisorOf } from '../../../../etcd/distributions/registry.js';
 import { reloadUnits } from '../../../../etcd/distributions/supervisors/unit.js';
 import { isLoopback } from '../../../../host/network/address-syntax.js';
 import { formatUrl, parseUrls } from '../../../../host/network/flag-urls.js';
-import { message, setting, type Text } from '../../../../messages/message.js';
+import { joinTexts, message, setting, type Text } from '../../../../messages/message.js';
 import { hostCommand, onExamined, onOtherHost, onThisHost } from '../../../../messages/typed-command.js';
-import type { LostAddress, NetworkDetails } from '../../../evidence/configuration/details.js';
+import type { ForeignAddress, LostAddress, NetworkDetails } from '../../../evidence/configuration/details.js';
+import { listSteps, type Steps } from '../../../result/finding.js';
 import type { CauseAdvice, CorrectionTable } from '../../start/cause-advice.js';
 import { adviseFirewall } from '../../steps/firewall-advice.js';
-import { adviseOnMove } from '../../steps/move-obstacle.js';
+import { adviseOnLostAddress } from '../../steps/move-obstacle.js';
 
 const peerUrlsSetting = setting('initial-advertise-peer-urls');
 
@@ -30,10 +32,12 @@ export const networkCorrections: CorrectionTable<NetworkDetails> = {
   'lost-address': (lost, etcd) => {
     const { address, move } = lost;
     const change = describeChange(lost, etcd);
-    return 'reason' in move
-      ? message`${adviseOnMove(move)}. No move is possible yet, because ${move.reason}. Once the host has moved, ${change}`
-      : message`give the host ${address} again, if no other host has it${move.doubt === undefined ? '' : `: ${move.doubt}`}. Or ${change}`;
+    const advice = adviseOnLostAddress(address, move, change);
+    return isServed(lost)
+      ? [advice, message`only if that host has nothing to do with this cluster, ${change}`]
+      : advice;
   },
+  'foreign-address': correctForeignAddress,
   'invalid-entry': ifNew('write each entry as NAME=https://HOST:2380'),
   'unlisted-name': ifNew('use the same name in both'),
   'repeated-url': ifNew('give each member its own peer URL'),
@@ -68,6 +72,39 @@ function freeConnections(port: number, culprit: string | undefined): CauseAdvice
   };
 }
 
+function correctForeignAddress(
+  { address, holder, flags, names, hasWal }: ForeignAddress,
+  etcd: HostEtcd | undefined,
+): Steps {
+  if (holder.kind === 'twin') {
+    return [
+      `never start etcd here as ${holder.name}${hasWal ? ', or on this data, which is a copy of its data' : ''}`,
+      message`to make this host a member, ${hasWal ? 'move its data directory aside, and ' : ''}choose a name and a peer URL with its own address. ${onOtherHost('member', 'add', 'NAME', 'PEER_URL', '--wait')} on a healthy member prints its settings`,
+    ];
+  }
+  const { flagsHint } = distributionOf(etcd?.installation);
+  const own = holder.ownAddress ?? 'an address of this host';
+  const wrong = safeText([address, ...names].join(' or '));
+  const places = joinTexts(
+    flags.map((flag) => message`${setting(flag)}`),
+    ', ',
+  );
+  // The name of the other member must keep its address.
+  const aliases = safeText(names.filter((name) => !holder.hosts.includes(name)).join(', '));
+  const inDns =
+    aliases && `. If ${aliases} is meant to be this host, correct it in DNS or /etc/hosts instead`;
+  return listSteps(
+    holder.hasItsName
+      ? message`set ${setting('name')} to ${holder.ownName ?? 'the name of this host’s member'}`
+      : undefined,
+    message`put ${own} in place of ${wrong} in ${places}${inDns}`,
+    flagsHint,
+  );
+}
+
+/** `repair` refuses to move such a host. */
+const isServed = ({ move }: LostAddress): boolean => 'reason' in move && move.kind === 'lost-is-served';
+
 function describeChange(lost: LostAddress, etcd: HostEtcd | undefined): Text {
   const { move, entry, isAlone, hasCertificates } = lost;
   const { rancherProgram, canMove, canIssueCertificates } = distributionOf(etcd?.installation);
@@ -76,7 +113,7 @@ function describeChange(lost: LostAddress, etcd: HostEtcd | undefined): Text {
       ? message`correct node-ip if it is set, stop the service, and run "${hostCommand(rancherProgram, 'server', '--cluster-reset')}" once`
       : 'remove this server from the cluster, and join it again with an empty db directory';
   }
-  if (canMove && (canIssueCertificates || !hasCertificates)) {
+  if (canMove && !isServed(lost) && (canIssueCertificates || !hasCertificates)) {
     return message`move the member to the new address with ${onThisHost('repair')}. With --dry-run it prints each command`;
   }
   const address = 'reason' in move ? 'NEW_ADDRESS' : move.address;

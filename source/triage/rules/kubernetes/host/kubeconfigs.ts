@@ -10,7 +10,7 @@ import type { Trait } from '../../../result/traits.js';
 import { buildStep, joinAdvice } from '../../advice.js';
 import type { KubernetesVerdict } from '../../rule.js';
 import { adviseFirewall } from '../../steps/firewall-advice.js';
-import { adviseOnMove } from '../../steps/move-obstacle.js';
+import { adviseOnLostAddress } from '../../steps/move-obstacle.js';
 import { adviseName, isUnresolved } from '../endpoint.js';
 
 export const accessCodes = ['api-server-address-unreachable', 'api-server-rejects-clients'] as const;
@@ -122,7 +122,8 @@ export function judgeAccess(
       },
     ];
   }
-  const { lostAddress: lost, moveObstacle } = evidence.hostApiServer ?? {};
+  const moveMaster = message`move the master to its new address with ${onThisHost('repair')}`;
+  const { lostAddress: lost, move } = evidence.hostApiServer ?? {};
   return [
     {
       ...common,
@@ -138,10 +139,7 @@ export function judgeAccess(
           }
         : {
             title: `the API server’s address ${safeText(lost)} is not on this host`,
-            next:
-              moveObstacle === undefined
-                ? message`give this host its address again, or move the master to its new address with ${onThisHost('repair')}`
-                : `${adviseOnMove(moveObstacle)}. No move is possible yet, because ${moveObstacle.reason}`,
+            next: move === undefined ? moveMaster : adviseOnLostAddress(safeText(lost), move, moveMaster),
             commands: [hostCommand('ip', '-brief', 'address')],
           }),
     },

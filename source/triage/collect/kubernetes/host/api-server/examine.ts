@@ -2,6 +2,7 @@ import { isIP } from 'node:net';
 import { parseOverrides } from '../../../../../etcd/connect/discovery/api-server.js';
 import { parseEndpointUrl } from '../../../../../etcd/connect/endpoint.js';
 import { controlPlaneOf } from '../../../../../etcd/distributions/registry.js';
+import type { HostFiles } from '../../../../../host/host-files.js';
 import { HostReader } from '../../../../../host/host-reader.js';
 import { formatEndpoint } from '../../../../../host/network/address-syntax.js';
 import { hasAddress, isLocal, listOwnAddresses } from '../../../../../host/network/local-address.js';
@@ -9,6 +10,7 @@ import { isThisMachine } from '../../../../../host/programs.js';
 import type { HostApiServer } from '../../../../evidence/kubernetes/evidence.js';
 import { findLine } from '../../../../evidence/kubernetes/host/manifest-files.js';
 import { findUnit } from '../../../../evidence/kubernetes/host-state.js';
+import type { PortProbe } from '../../../network/address-holder.js';
 import type { LivePorts } from '../../live-ports.js';
 import type { HostProgram } from '../manifest-program.js';
 import { findMemoryKill } from '../memory-kill.js';
@@ -50,10 +52,12 @@ export async function examineApiServer(
   ].find((path) => path !== undefined && apiServer?.isMounted(path) === false);
   const etcdServers = await locateEtcdServers(reader, apiServer, pod ? [pod.path] : unit?.files);
   const address = apiServer?.settings.get('advertise-address');
-  const lostAddress = address && isIP(address) !== 0 && !(await hasAddress(address)) ? address : undefined;
-  const move =
-    lostAddress !== undefined &&
-    (await (await import('../../../network/judge-move.js')).findMove(files, undefined, lostAddress));
+  const port = Number(apiServer?.settings.get('secure-port')) || 6443;
+  const lost = await examineAddress(
+    files,
+    address,
+    isLive ? { port, connect: ports.connectPort } : undefined,
+  );
   const isDown = ['refused', 'silent', 'not-ready'].includes(readiness.kind);
   const memoryKill =
     pod?.state.kind === 'there' && isDown ? await findMemoryKill(files, pod, ports.nowMs) : undefined;
@@ -66,11 +70,22 @@ export async function examineApiServer(
     unmountedSocket,
     address,
     ...(unit && isLive && address === undefined && { hostAddresses: listOwnAddresses() }),
-    lostAddress,
-    ...(move && 'reason' in move && { moveObstacle: move }),
+    ...lost,
     hasAnonymousProbe: apiServer?.hasAnonymousProbe,
     deadProbe: isLive && readiness.kind === 'ready' ? await findDeadProbe(apiServer, ports) : undefined,
   };
+}
+
+async function examineAddress(
+  files: HostFiles,
+  address: string | undefined,
+  probe: PortProbe | undefined,
+): Promise<Pick<HostApiServer, 'lostAddress' | 'move'>> {
+  if (address === undefined || isIP(address) === 0 || (await hasAddress(address))) {
+    return { lostAddress: undefined };
+  }
+  const { findMove } = await import('../../../network/judge-move.js');
+  return { lostAddress: address, move: await findMove(files, undefined, address, probe) };
 }
 
 /** @param paths later files override earlier files */

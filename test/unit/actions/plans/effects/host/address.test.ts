@@ -38,13 +38,13 @@ test('a move is a doubt if the old address may come back', async (t) => {
 
 test('a clone does not move while the original serves its port at the old address', async (t) => {
   const { check } = await createMovedHost(t, 'eth0 192.0.2.51/24');
-  const original = createServer().listen(0, '127.0.0.1');
+  const original = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
   t.after(() => original.close());
   await once(original, 'listening');
   const { port } = original.address() as AddressInfo;
   assertChecks(await check({ ...move, from: '127.0.0.1', port }), [
     'failed',
-    new RegExp(`another host serves port ${port} at the old address 127.0.0.1. If this host is a clone`, 'u'),
+    new RegExp(`another host serves port ${port} at the old address 127.0.0.1: if this host is a clone`, 'u'),
   ]);
   // While the test holds the port, no other process can listen on it at the wildcard address.
   assertChecks(await check({ ...move, from: '127.0.0.2', port }), ['passed', /127\.0\.0\.2/u]);
