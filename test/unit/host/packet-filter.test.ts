@@ -63,6 +63,8 @@ test('jumps, sets and marks are followed, and comments are no rules', () => {
   );
   const deny = block('chain deny', 'ip daddr @peers counter packets 1 bytes 60 drop comment "or accept"');
   assert.equal(nft(peers, deny, base('output', 'accept', 'jump deny')), 'outgoing: ip daddr @peers drop');
+  // nft lists a comment of iptables as an empty word.
+  assert.equal(nft(base('output', 'drop', ' meta l4proto tcp  tcp dport 2380 accept')), '');
   assert.equal(nft(block('chain a'), base('output', 'accept', 'goto a', 'drop')), '');
   const marked = [':INPUT DROP [0:0]', '-A INPUT -m mark --mark 0x10000/0x10000 -j ACCEPT'];
   assert.equal(iptables(...marked), 'replies: policy');

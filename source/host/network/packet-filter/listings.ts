@@ -51,7 +51,7 @@ const nftEffect =
 
 /** @param ruleset the output of `nft list ruleset` */
 export function parseNftables(ruleset: string): readonly Table[] {
-  const joined = ruleset.replace(/ comment "[^"]*"/gu, '').replace(/\n\t\t(?=[\t }])\s*/gu, ' ');
+  const joined = ruleset.replace(/ comment "[^"]*"/gu, '').replace(/\n\t\t(?=[\t}])\s*/gu, ' ');
   return [...joined.matchAll(/^table (\w+) (\S+) \{(.*?)^\}/gmsu)]
     .filter(([, , , body = '']) => !/^\tflags .*dormant/mu.test(body))
     .map(([, family = '', name = '', body = '']) => {
@@ -81,7 +81,10 @@ function parseNftChain(name: string, body: string, sets: ReadonlyMap<string, str
   const [, type, hook, priority = '', policy] =
     /^\t\ttype (\w+) hook (\w+) .*priority ([^;]+);(?: policy (\w+))?/mu.exec(body) ?? [];
   const rules = (body.match(/(?<=^\t\t)(?!type |comment ).+/gmu) ?? []).flatMap((listed) => {
-    const text = listed.replace(/ ?\bcounter packets \d+ bytes \d+/gu, '').trim();
+    const text = listed
+      .replace(/ ?\bcounter packets \d+ bytes \d+/gu, '')
+      .replace(/ +/gu, ' ')
+      .trim();
     const rule = ` ${text}`
       .replace(/ prefix "[^"]*"/u, '')
       .replace(/(?<= )@\S+/gu, (set) => sets.get(set) ?? set);
