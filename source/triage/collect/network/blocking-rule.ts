@@ -7,8 +7,7 @@ import { parseIptables, parseNftables, type Table } from '../../../host/network/
 import { mergeListings } from '../../../host/network/packet-filter/merge-listings.js';
 import { type Discard, traceConnection } from '../../../host/network/packet-filter/trace-connection.js';
 import { isThisMachine, readOutput } from '../../../host/programs.js';
-import type { BlockingChain, BlockingRule } from '../../evidence/network/blocking-rule.js';
-import type { Firewall } from '../../evidence/network/firewall.js';
+import type { BlockingChain, BlockingRule, Firewall } from '../../evidence/network/firewall.js';
 
 const timeoutMs = 3_000;
 const ruleLengthMax = 100;

@@ -14,7 +14,7 @@ export function formatPorts(ports: readonly number[]): string {
 }
 
 /** ufw saves each rule by itself. */
-const savingSteps = {
+export const savingSteps = {
   firewalld: 'add the rules again with --permanent, or the next reload of firewalld removes them',
   ufw: undefined,
   nftables: 'add the rule to the file that nftables loads at boot',

@@ -1,10 +1,9 @@
 import { type HostCommand, hostCommand } from '../../../messages/typed-command.js';
-import type { BlockingChain, BlockingRule } from '../../evidence/network/blocking-rule.js';
-import type { InputFilter } from '../../evidence/network/firewall.js';
+import type { BlockingChain, BlockingRule, InputFilter } from '../../evidence/network/firewall.js';
 import type { MemberAccess } from '../../evidence/peers/evidence.js';
 import type { Advice } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { adviseOpening } from './firewall-advice.js';
+import { adviseOpening, savingSteps } from './firewall-advice.js';
 
 /** Lets this host's connections to the members pass, and then their connections to this host. */
 export function adviseUnblocking(rules: readonly BlockingRule[], access: MemberAccess): Advice {
@@ -23,9 +22,7 @@ export function adviseUnblocking(rules: readonly BlockingRule[], access: MemberA
       "let this host's connections to the other members, and their replies, pass its firewall",
       ...new Map(commands.map((command) => [command.words.join(' '), command])).values(),
     ),
-    unsaved.some((tool) => tool !== 'ufw')
-      ? 'save the new rules, or the next reload of the firewall removes them'
-      : undefined,
+    ...unsaved.map((tool) => savingSteps[tool]),
     adviseOpening(access, 'each host'),
   );
 }
