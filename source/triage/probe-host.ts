@@ -16,7 +16,7 @@ export { readDisks } from './collect/disk/data-disk.js';
 export { recordAwaitedMembers } from './collect/membership/awaited-members.js';
 export { findBlockingRules } from './collect/network/blocking-rule.js';
 export { findMove, judgeMove } from './collect/network/judge-move.js';
-export { findResponsivePort } from './collect/peers/peer-path.js';
+export { findResponsivePort } from './collect/peers/host-signs.js';
 export { examineStart } from './collect/start/examine-start.js';
 export { chooseMovedManifest, type ProofTask, proveManifest } from './collect/start/prove-manifest.js';
 export { examineServices } from './collect/start/supervisor/kubelet.js';

@@ -13,6 +13,8 @@ import { listCertificates } from './parse-certificates.js';
 export interface ServerIdentity {
   /** The name that the certificate must cover, if it is not `servername` or `host`. With null, the CA alone identifies the server. */
   readonly expectedName?: string | null;
+  /** Gets the server's certificate, whether it is trusted or not. */
+  readonly onCertificate?: (certificate: PeerCertificate) => void;
 }
 
 /** `ca` is a CA file that was given or found, never the system's CAs. Pass it also with a `secureContext`. */
@@ -43,6 +45,7 @@ export function connectVerified(options: VerifiedOptions): TLSSocket {
     checkServerIdentity: () => undefined,
   });
   return socket.once('secureConnect', () => {
+    options.onCertificate?.(socket.getPeerCertificate());
     const error = options.rejectUnauthorized === false ? undefined : verifyServer(socket, options);
     if (error === undefined) {
       socket.emit('verified');

@@ -37,12 +37,7 @@ import {
 import { findSilentEndpoints } from '../../triage/evidence/cluster/silent-endpoints.js';
 import { hasNoWrites } from '../../triage/evidence/data-directories/own-data.js';
 import { formatFacts } from '../../triage/evidence/facts.js';
-import {
-  findDownMember,
-  isDamaged,
-  isListComplete,
-  listBrokenVoterPaths,
-} from '../../triage/evidence/host/down-member.js';
+import { findDownMember, isDamaged, isListComplete } from '../../triage/evidence/host/down-member.js';
 import {
   findHostEtcd,
   findLocal,
@@ -50,6 +45,7 @@ import {
   findStatefulSet,
   isManagedCluster,
 } from '../../triage/evidence/host/own-member.js';
+import { listBrokenVoterPaths } from '../../triage/evidence/peers/broken-paths.js';
 import {
   describeRunning,
   describeSide,

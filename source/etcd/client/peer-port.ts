@@ -64,7 +64,7 @@ async function hasMovedMaster(etcd: HostEtcd | undefined): Promise<boolean> {
 }
 
 export interface PeerOptions {
-  readonly tls: PeerTls;
+  readonly tls: PeerTls & Pick<VerifiedOptions, 'rejectUnauthorized' | 'onCertificate'>;
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
 }
@@ -79,9 +79,11 @@ export interface PeerFailure {
   readonly isConnected: boolean;
   /** As `connectPort` returns it. */
   readonly outcome: string;
+  /** True if this side has finished a TLS handshake. The other side may still refuse it. */
+  readonly hasHandshake?: boolean;
+  /** The status of a response that is no member list. */
+  readonly status?: number;
 }
-
-export const isCertificateFailure = (outcome: string): boolean => /CERT|SIGNATURE|UNKNOWN_CA/u.test(outcome);
 
 /** Reads the member list that a member has. Undefined without a response. */
 export async function readPeerCluster(url: string, options: PeerOptions): Promise<PeerCluster | undefined> {
@@ -127,7 +129,7 @@ export async function readPeerRevision(url: string, options: PeerOptions): Promi
 
 const bodyLengthMax = 64 * 1024;
 
-const badResponse: PeerFailure = { isConnected: true, outcome: 'failed' };
+const badResponse: PeerFailure = { isConnected: true, outcome: 'failed', status: 200 };
 
 interface Page {
   readonly clusterId: string;
@@ -150,12 +152,19 @@ async function get(
   const page = 'status' in result && result.status === 200 ? result : undefined;
   const [received, outcome] = [page?.body.length, page === undefined ? 'failed' : 'ok'];
   debugLog?.event('http', { url: url + path, ms: msSince(startMs), received, outcome });
-  if ('status' in result || result.step === 'body') {
-    return page ? { clusterId: String(page.headers['x-etcd-cluster-id']), body: page.body } : badResponse;
+  if ('status' in result) {
+    const { status, headers } = result;
+    return page
+      ? { clusterId: String(headers['x-etcd-cluster-id']), body: page.body }
+      : { ...badResponse, status };
+  }
+  if (result.step === 'body') {
+    return badResponse;
   }
   const late = result.step === 'lookup' ? 'EAI_AGAIN' : 'timeout';
   return {
-    isConnected: result.step === 'request',
+    isConnected: result.step !== 'lookup' && result.step !== 'connect',
+    ...(result.step === 'request' && url.startsWith('https:') && { hasHandshake: true }),
     outcome: signal.aborted ? late : (result.code ?? 'failed'),
   };
 }

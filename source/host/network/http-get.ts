@@ -7,7 +7,7 @@ import { aliasOptions } from './host-aliases.js';
 
 export type GetOptions = Omit<RequestOptions, 'agent' | 'checkServerIdentity'> & ServerIdentity;
 
-type Step = 'lookup' | 'connect' | 'request' | 'body';
+type Step = 'lookup' | 'connect' | 'handshake' | 'request' | 'body';
 
 /** `code` is Node's error code, and `step` the step that has failed. */
 type HttpResult =
@@ -47,7 +47,12 @@ export function sendGet(
         });
       },
     )
-      .on('socket', (socket) => socket.once('lookup', enter('connect')).once('connect', enter('request')))
+      .on('socket', (socket) =>
+        socket
+          .once('lookup', enter('connect'))
+          .once('connect', enter(url.protocol === 'http:' ? 'request' : 'handshake'))
+          .once('verified', enter('request')),
+      )
       .on('error', reject)
       .end(content);
   }).catch((error: unknown) => ({ code: errorCode(error), step }));

@@ -103,11 +103,6 @@ export async function countConnections(
     .toSorted((one, other) => other.count - one.count);
 }
 
-/** True when a connection to a local port is established. */
-export async function hasConnectionAtPort(wanted: number): Promise<boolean> {
-  return (await listSockets()).some(({ port, state }) => port === wanted && state === establishedState);
-}
-
 /** The kernel prints an address as words of 32 bits, in the byte order of the CPU. */
 function parseAddress(hex: string): string {
   const words = Buffer.from(hex, 'hex');

@@ -47,9 +47,7 @@ function follows(finding: Finding, headline: Finding): boolean {
   const names = finding.members ?? [finding.subject];
   const isOfSameMembers = names.every((name) => isAbout(headline, name));
   if (headline.severity !== 'critical') {
-    // A finding about a broken peer path names only one of the two disconnected members.
-    const isOfPath = finding.code === 'peers-disconnected' && names.some((name) => isAbout(headline, name));
-    return isOfPath || (finding.link === 'consensus' && isLater && isOfSameMembers);
+    return finding.link === 'consensus' && isLater && isOfSameMembers;
   }
   const isDelay = hasTrait(finding, 'follows-slowness') || hasTrait(finding, 'follows-shortage');
   return (

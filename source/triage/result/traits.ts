@@ -19,6 +19,8 @@ const provenSources = [
   'disk-stall',
   // This host no longer has the address of its member.
   'lost-address',
+  // The path between this host and a peer is broken.
+  'path',
 ] as const;
 
 type Source = (typeof sources | typeof provenSources)[number];

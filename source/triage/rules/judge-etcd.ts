@@ -46,6 +46,7 @@ import { downgradeJoinWarning } from './membership/joining.js';
 import { learnerRule } from './membership/learner.js';
 import { leftOverMembersRule } from './membership/left-over-members.js';
 import { packetLossRule } from './peers/packet-loss.js';
+import { explainByPaths } from './peers/path-consequences.js';
 import { peerSpeedRule } from './peers/peer-speed.js';
 import { refusalsRule } from './refusals/refusals.js';
 import { type CodeOf, runRule } from './rule.js';
@@ -134,7 +135,9 @@ function judgeView(evidence: ClusterEvidence): readonly Finding<EtcdRule>[] {
     ...runRule(leftOverMembersRule, evidence, 'membership'),
     ...risks.flatMap((rule) => runRule<ClusterEvidence, EtcdRule>(rule, ofRaft)),
   ].map((finding) => adviseClockFirst(downgradeJoinWarning(evidence, finding), clock));
-  const findings = found.toSorted((a, b) => rankFinding(a, found) - rankFinding(b, found));
+  const findings = explainByPaths(found, ofRaft).toSorted(
+    (a, b) => rankFinding(a, found) - rankFinding(b, found),
+  );
   const ordered = putMountFirst(
     sortWorstFirst(explainSymptoms(ofRaft, hasResponse ? findings : findings.map(shortenUnknown))),
   );

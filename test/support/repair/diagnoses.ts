@@ -27,6 +27,7 @@ import {
   withStatus,
 } from '../triage/cluster-evidence.js';
 import { hostIn, type MemberHost, withLocal } from '../triage/local.js';
+import { blockedRow } from '../triage/peer-table.js';
 import { aloneAndDown, withStartCause } from '../triage/start-causes.js';
 import { addTraits } from '../triage/traits.js';
 
@@ -68,10 +69,8 @@ export const withData = (evidence: ClusterEvidence, value: object | undefined): 
 
 /** A firewall hides m2, which may still run. */
 export function withHiddenVoter(evidence: ClusterEvidence): ClusterEvidence {
-  const fault = { step: 'tcp', otherPort: 22 } as const;
-  const broken = [{ name: 'm2', url: peerUrlOf(2), isLearner: false, fault, seenAtMs: probedAtMs }];
   const start = findLocal(evidence)?.start ?? findLocal(withStartCause(evidence))?.start;
-  return withLocal({ ...evidence, start: start && { ...start, paths: { broken, proven: [] } } });
+  return withLocal({ ...evidence, start: start && { ...start, peers: { rows: [blockedRow(2)] } } });
 }
 
 /** Another cluster responds at the URL of a member. */

@@ -13,7 +13,7 @@ import type {
   SeenCluster,
 } from '../../../source/triage/evidence/cluster/evidence.js';
 import type { LogEvidence } from '../../../source/triage/evidence/logs/evidence.js';
-import type { PathFault } from '../../../source/triage/evidence/peers/evidence.js';
+import type { OwnRow, PeerAnswer, PeerRow } from '../../../source/triage/evidence/peers/evidence.js';
 import type { StartCause } from '../../../source/triage/evidence/start/cause.js';
 import type { CauseDetails } from '../../../source/triage/evidence/start/details.js';
 import type { EtcdRule } from '../../../source/triage/rules/judge-etcd.js';
@@ -38,6 +38,7 @@ import {
 import { kineOf } from './kine-evidence.js';
 import { contendedCpu, withBusyClient, withCounts, withHostLoad } from './load-evidence.js';
 import { type EvidenceChange, flatten, withLocal } from './local.js';
+import { answering, rowOf } from './peer-table.js';
 import { lossyTraffic, withReadSeries } from './read-series.js';
 import { withSteadyCalls } from './refused-calls.js';
 import { splitOf } from './split-evidence.js';
@@ -269,15 +270,23 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
   ],
   'member-reads': [clusterOf(membersOf(3), { memberReads: [{ id: memberId(3), result: noAnswer() }] })],
   'peer-paths': [
-    withBrokenPaths({ step: 'certificate', error: 'CERT_HAS_EXPIRED' }),
-    withBrokenPaths({ step: 'dial', line: 'proxyconnect tcp: connection refused' }),
-    withBrokenPaths({ step: 'inbound', reason: 'blocked' }),
-    withBrokenPaths({ step: 'name' }),
-    withBrokenPaths({ step: 'route' }),
-    withBrokenPaths({ step: 'tcp', otherPort: 22 }),
-    withBrokenPaths({ step: 'tls' }),
-    withBrokenPaths({ step: 'scheme', served: 'http' }),
-    withBrokenPaths({ step: 'moved', to: 'https://10.8.0.2:2380' }),
+    ...(['authority', 'expired', 'address', 'usage', 'name', 'missing', 'unknown'] as const).flatMap(
+      (reason) =>
+        (['this-host', 'peer'] as const).map((by) =>
+          withBrokenPaths({ kind: 'tls-fails', refusal: { by, reason }, detail: 'CERT_REJECTED' }),
+        ),
+    ),
+    withBrokenPaths(answering, { dialError: { line: 'proxyconnect tcp: connection refused' } }),
+    withBrokenPaths(answering, {}, { url: 'https://10.0.0.241:2380', closure: 'blocked' }),
+    withBrokenPaths({ kind: 'unknown-name', isFinal: false }),
+    withBrokenPaths({ kind: 'no-route' }),
+    withBrokenPaths({ kind: 'silent' }, { sign: { kind: 'port', port: 22 } }),
+    withBrokenPaths({ kind: 'refused' }, { sign: { kind: 'port', port: 2379 } }),
+    withBrokenPaths({ kind: 'stalls', losesLargePackets: true }),
+    withBrokenPaths({ kind: 'other-scheme', served: 'http' }),
+    withBrokenPaths({ kind: 'hangs-up' }),
+    withBrokenPaths({ kind: 'other-cluster', clusterId: 1n, members: [] }),
+    withBrokenPaths({ kind: 'silent' }, { movedTo: 'https://10.8.0.2:2380' }),
   ],
   'peer-connections': [clusterOf([withMetrics(1), withCutConnection(2, 3), withCutConnection(3, 2)])],
   'raft-lag': [withLog({ raftIndex: 31_198_118, appliedIndex: 31_198_118 })],
@@ -519,15 +528,9 @@ function withSlowNetwork(from: number, to: number): MemberEvidence {
   });
 }
 
-function withBrokenPaths(fault: PathFault): ClusterEvidence {
-  const broken = (fault.step === 'inbound' ? [1] : [2, 3]).map((ordinal) => ({
-    name: `m${ordinal}`,
-    url: `https://${fault.step === 'name' ? `m${ordinal}.example.com` : `10.0.0.${ordinal}`}:2380`,
-    isLearner: false,
-    fault,
-    seenAtMs: probedAtMs,
-  }));
+function withBrokenPaths(answer: PeerAnswer, more: Partial<PeerRow> = {}, own?: OwnRow): ClusterEvidence {
   return clusterOf([memberOf(1), silentMember(2), silentMember(3)], {
+    host: hostOf(),
     quorumRead: noAnswer(),
     start: {
       causes: [],
@@ -535,7 +538,7 @@ function withBrokenPaths(fault: PathFault): ClusterEvidence {
       lastRun: undefined,
       isThorough: true,
       examinedAtMs: probedAtMs,
-      paths: { broken, proven: [] },
+      peers: { own, rows: [2, 3].map((ordinal) => rowOf(ordinal, answer, more)) },
     },
   });
 }

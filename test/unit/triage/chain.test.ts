@@ -26,11 +26,11 @@ import {
   memberId,
   membersOf,
   observed,
-  probedAtMs,
   withMetrics,
 } from '../../support/triage/cluster-evidence.js';
 import { countRows, diagnoseEvidence, printLines } from '../../support/triage/diagnosis.js';
 import { exampleClusters } from '../../support/triage/example-clusters.js';
+import { blockedRow } from '../../support/triage/peer-table.js';
 
 const clusters = Object.values(exampleClusters).flat();
 const ofKubernetes = await Promise.all(
@@ -133,9 +133,7 @@ test('the missing connection to a peer folds below the broken path to that peer,
     const members = [1, 2, 3, 4, 5].map((each) =>
       each === from ? withMetrics(each, page, { ms: 10_000, page }) : withMetrics(each),
     );
-    const fault = { step: 'tcp', otherPort: 2379 } as const;
-    const broken = [{ name: 'm2', url: 'https://m2:2380', isLearner: false, fault, seenAtMs: probedAtMs }];
-    const hostChecks = { services: observed({ running: [], causes: [] }), paths: { broken, proven: [] } };
+    const hostChecks = { services: observed({ running: [], causes: [] }), peers: { rows: [blockedRow(2)] } };
     return foldCodes(judgeCluster(clusterOf(members, { host: hostOf(), hostChecks })));
   };
   assert.deepEqual(judgeCut(1, 2), [['peer-port-blocked'], ['peers-disconnected']]);

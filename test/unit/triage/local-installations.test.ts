@@ -73,7 +73,7 @@ function createHost(ordinals: readonly number[]) {
     readRuns: record('runs', (name) => notRead(`no runs of ${name}`)),
     examineServices: record('services', () => notRead('no services')),
     examineSetup: record('setup', () => ({ causes: [], unchecked: [] })),
-    probePeerPaths: async () => undefined,
+    probePeers: async () => undefined,
   };
   const readHost = async () => report as HostReport;
   async function collect(cluster: ClusterEvidence, previous?: ClusterEvidence): Promise<ClusterEvidence> {

@@ -24,6 +24,7 @@ import {
   type MemberHost,
   withLocal,
 } from '../../support/triage/local.js';
+import { rowOf } from '../../support/triage/peer-table.js';
 import { aloneAndDown } from '../../support/triage/start-causes.js';
 
 function buildHealthyMaster(size: number): ClusterEvidence {
@@ -53,7 +54,7 @@ function buildHealthyMaster(size: number): ClusterEvidence {
     hostChecks: {
       services: observed({ running: ['etcd.service'], causes: [] }),
       setup: { causes: [], unchecked: [] },
-      paths: size === 1 ? undefined : { broken: [], proven: members.slice(1).map(({ name }) => name) },
+      peers: size === 1 ? undefined : { rows: members.slice(1).map((member) => rowOf(member)) },
     },
     memberReads: ordinals.map((ordinal) => ({ id: memberId(ordinal), result: observed({}) })),
     split: { rivals: [], readAtMs: probedAtMs },
@@ -89,7 +90,7 @@ const unread = {
   leftOver: inHost('leftOver'),
   log: (_, reason) => ({ hostLog: { ...notRead(reason), readAtMs: probedAtMs } }),
   setup: inChecks((reason) => ({ setup: { causes: [], unchecked: [reason] } })),
-  paths: inChecks(() => ({ paths: undefined })),
+  paths: inChecks(() => ({ peers: undefined })),
   metrics: ({ members }, reason) => ({
     members: members.map((each) => ({ ...each, metrics: notRead(reason) })),
   }),

@@ -17,7 +17,8 @@ import {
   listRejoinFlags,
   needsClusterData,
 } from '../../../triage/evidence/host/down-member.js';
-import { findLocal, findMemberOnHost, findServingOnHost } from '../../../triage/evidence/host/own-member.js';
+import { findMemberOnHost, findServingOnHost } from '../../../triage/evidence/host/own-member.js';
+import { findPeerTable, listReachedMembers } from '../../../triage/evidence/peers/answers.js';
 import type { ClusterSide } from '../../../triage/evidence/split-brain/evidence.js';
 import {
   describeRunning,
@@ -137,8 +138,8 @@ function offerSideChoices(evidence: ClusterEvidence, etcd: HostEtcd): Refusal | 
 
 /** Says which network paths between this host and the voters were tested. */
 function describePaths(evidence: ClusterEvidence, voters: readonly MemberEvidence[]): string {
-  const { proven = [], calls } = findLocal(evidence)?.start?.paths ?? {};
-  const reached = voters.filter(({ name }) => proven.includes(name));
+  const calls = findPeerTable(evidence)?.calls;
+  const reached = listReachedMembers(evidence).filter((member) => voters.includes(member));
   if (reached.length === 0) {
     return 'Not tested: the paths between the peer ports of this host and the cluster.';
   }

@@ -29,9 +29,9 @@ import {
   isAlone,
   isDamaged,
   isListComplete,
-  listBrokenVoterPaths,
 } from '../../../triage/evidence/host/down-member.js';
 import { findLocal, findMemberOnHost, findServingOnHost } from '../../../triage/evidence/host/own-member.js';
+import { listBrokenVoterPaths } from '../../../triage/evidence/peers/broken-paths.js';
 import { needsReplacementData } from '../../../triage/evidence/start/cause.js';
 import { awaitsFirstStart, describeDataElsewhere } from '../../../triage/evidence/start/start-doubt.js';
 import { readJournal } from '../journal.js';

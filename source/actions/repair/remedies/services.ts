@@ -20,10 +20,11 @@ import {
   type DownMember,
   findDownMember,
   hasCompetingCluster,
-  listBrokenVoterPaths,
   nameOf,
 } from '../../../triage/evidence/host/down-member.js';
-import { findHostEtcd, findLocal } from '../../../triage/evidence/host/own-member.js';
+import { findHostEtcd } from '../../../triage/evidence/host/own-member.js';
+import { listPeerLists } from '../../../triage/evidence/peers/answers.js';
+import { listBrokenVoterPaths } from '../../../triage/evidence/peers/broken-paths.js';
 import { isFrozenOrBlocked, type StartCause } from '../../../triage/evidence/start/cause.js';
 import type { CauseId } from '../../../triage/evidence/start/cause-ids.js';
 import { canJoinByStart } from '../../../triage/evidence/start/start-doubt.js';
@@ -166,8 +167,7 @@ async function planStart(
   const voters = findVoters(evidence);
   const isAdded = down.past === 'added';
   // A voter that has restarted without a quorum responds only at its peer port.
-  const waiting =
-    (isAdded && findLocal(evidence)?.start?.paths?.lists?.flatMap(({ peerUrls }) => peerUrls)) || [];
+  const waiting = isAdded ? listPeerLists(evidence).flatMap(({ peerUrls }) => peerUrls) : [];
   const silent = voters.filter(
     (each) => each !== member && !each.status.known && !sharesUrl(each.peerUrls, waiting),
   );

@@ -18,6 +18,7 @@ import { findSelectedMember, type MembersState } from '../reduce.js';
 import { detailRows } from './details.js';
 import { loadRows } from './load/rows.js';
 import { laneRows } from './past/lanes.js';
+import { peerRows } from './peers.js';
 
 /** The events have rows of their own as far as the graphs keep this many. */
 const graphRowsMin = 12;
@@ -41,12 +42,16 @@ export function factRows(state: MembersState, evidence: ClusterEvidence, size: P
   const gap = Array.from({ length: lanes.length === 0 ? 0 : eventRoom - events.length }, () => []);
   const selected = findSelectedMember(state);
   const rows = room - events.length - gap.length;
-  const graphs = selected === undefined ? [] : loadRows(evidence, selected, { columns, rows });
+  const peers = peerRows(evidence, columns).slice(0, Math.max(0, rows));
+  const graphs =
+    selected === undefined || peers.length > 0 ? [] : loadRows(evidence, selected, { columns, rows });
   // A member without metrics leaves the rows of its graphs to its details, which say why.
   const hasNoLoad =
     selected !== undefined && graphs.length > 0 && !isMeasurable(selected) && !selected.loadSamples?.length;
   const details = hasNoLoad ? detailRows(evidence, selected, columns, evidence.probedAtMs) : [];
-  return [...lanes, ...events, ...gap, ...findings, ...graphs, ...details].map((row) => cutRow(row, columns));
+  return [...lanes, ...events, ...gap, ...findings, ...peers, ...graphs, ...details].map((row) =>
+    cutRow(row, columns),
+  );
 }
 
 /** Draws the lanes, unless the members are hidden. */

@@ -14,8 +14,10 @@ import {
   findServingOnHost,
   hasFailedStart,
   isSilentAtAdvertisedUrl,
+  listLocalViews,
   listOutdatedPeerUrls,
 } from '../../evidence/host/own-member.js';
+import { listBrokenPaths } from '../../evidence/peers/broken-paths.js';
 import { type HostProbes, type ReadHost, settleHost } from './host-report.js';
 
 /** Checks this host's services, the setup of its member, and the paths to the peers, in parallel. Never rejects. */
@@ -34,7 +36,7 @@ export async function checkHost(
   }
   const report = files.value;
   const own = findServingOnHost(evidence);
-  const [services, setup, paths] = await Promise.all([
+  const [services, setup, peers] = await Promise.all([
     report.examineServices(etcd),
     own === undefined || findLocal(evidence)?.hungDisk !== undefined
       ? undefined
@@ -43,13 +45,13 @@ export async function checkHost(
           outdatedPeerUrls: listOutdatedPeerUrls(evidence),
         }),
     own && findLocal(evidence)?.start === undefined
-      ? report.probePeerPaths(etcd, evidence, before?.paths?.broken ?? [])
+      ? report.probePeers(etcd, evidence, before?.peers)
       : undefined,
   ]);
   if (own !== undefined && isSilentAtAdvertisedUrl(own, etcd) && setup?.causes.length === 0) {
     noteGap({ probe: `the request to ${own.clientUrls.join()}`, hides: 'member', isTentative: true });
   }
-  return { services, setup, paths };
+  return { services, setup, peers };
 }
 
 /**
@@ -60,11 +62,11 @@ export function showsTrouble(evidence: ClusterEvidence, checked?: ClusterEvidenc
   const faults = (checked?.installations ?? []).flatMap(({ checks }) => [
     findValue(checks?.services)?.causes,
     checks?.setup?.causes,
-    checks?.paths?.broken,
   ]);
   return (
     evidence.hasReadTimeout === true ||
     hasFailedStart(evidence) ||
+    (checked !== undefined && listLocalViews(checked).some((view) => listBrokenPaths(view).length > 0)) ||
     faults.some((each) => each?.length) ||
     checked?.memberReads?.some(({ result }) => !result.known) === true
   );

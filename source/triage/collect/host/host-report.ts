@@ -18,7 +18,7 @@ import type { HostLoadEvidence } from '../../evidence/load/evidence.js';
 import type { PeerTraffic } from '../../evidence/load/stalls.js';
 import type { LogEvidence } from '../../evidence/logs/evidence.js';
 import type { RunRecord } from '../../evidence/logs/runs.js';
-import type { BrokenPath, PeerPaths } from '../../evidence/peers/evidence.js';
+import type { PeerTable } from '../../evidence/peers/evidence.js';
 import type { SplitEvidence } from '../../evidence/split-brain/evidence.js';
 import type { Examination, StartEvidence } from '../../evidence/start/cause.js';
 import { addOwnFailure } from '../peers/peer-contact.js';
@@ -49,11 +49,11 @@ export interface HostProbes {
     peerUrls: readonly string[],
     hasMember: boolean,
   ): Promise<() => Promise<readonly PeerTraffic[]>>;
-  probePeerPaths(
+  probePeers(
     etcd: HostEtcd,
     evidence: ClusterEvidence,
-    earlier: readonly BrokenPath[],
-  ): Promise<PeerPaths | undefined>;
+    earlier: PeerTable | undefined,
+  ): Promise<PeerTable | undefined>;
   findSplit(evidence: ClusterEvidence, signal: AbortSignal): Promise<SplitEvidence>;
   examineSetup(etcd: HostEtcd, urls: SetupUrls): Promise<Examination>;
   examineServices(etcd: HostEtcd): Promise<ProbeResult<Services>>;

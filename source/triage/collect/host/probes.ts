@@ -41,7 +41,7 @@ export function createHostProbes(host: HostFiles, ports: HostPorts): HostProbes 
     readRuns: async (etcd) => (await import('../logs/run-record.js')).readRunRecord(host, etcd, openedAtMs),
     startPeerTraffic: async (...args) => (await import('../load/peer-traffic.js')).startPeerTraffic(...args),
     startHostLoad: async (...args) => (await import('../load/host-load.js')).startHostLoad(host, ...args),
-    probePeerPaths: async (...args) => (await import('../peers/peer-path.js')).probePeerPaths(host, ...args),
+    probePeers: async (...args) => (await import('../peers/probe-peers.js')).probePeers(host, ...args),
     async findSplit(evidence, signal) {
       const { findSplit } = await import('../split-brain/find-split.js');
       return findSplit(evidence, { host, options, environment, nowMs, signal });

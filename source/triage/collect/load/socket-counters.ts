@@ -15,6 +15,9 @@ export interface Socket {
   readonly receivedBytes: number;
   readonly segments: number;
   readonly lostSegments: number;
+  /** The time since data, and since an acknowledgement, has last arrived. */
+  readonly receivedAgoMs: number;
+  readonly ackedAgoMs: number;
 }
 
 const timeoutMs = 5_000;
@@ -24,7 +27,7 @@ const outputBytesMax = 64 * 1024 ** 2;
 /** Lists the connections from and to these ports. `-p` adds their processes, for which ss reads all of /proc. */
 export function runSs(
   flags: '-tin' | '-tinp',
-  urls: readonly Address[],
+  urls: readonly Pick<Address, 'port'>[],
 ): Promise<string | { readonly problem: string }> {
   const filter = [...new Set(urls.map(({ port }) => port))]
     .map((port) => `sport = :${port} or dport = :${port}`)
@@ -66,6 +69,8 @@ export function parseSockets(output: string): readonly Socket[] {
       receivedBytes: count(/ bytes_received:(\d+)/u),
       segments: count(/ data_segs_out:(\d+)/u) || count(/ segs_out:(\d+)/u),
       lostSegments: count(/ retrans:\d+\/(\d+)/u) - count(/ dsack_dups:(\d+)/u),
+      receivedAgoMs: count(/ lastrcv:(\d+)/u),
+      ackedAgoMs: count(/ lastack:(\d+)/u),
     };
   });
 }

@@ -1,16 +1,14 @@
 import { X509Certificate } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { isIP } from 'node:net';
-import type { PeerFailure, PeerOptions } from '../../../etcd/client/peer-port.js';
+import type { PeerOptions } from '../../../etcd/client/peer-port.js';
 import { type HostAndPort, parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import { canonicalHost, isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { connectPort } from '../../../host/network/connect-port.js';
 import { hasAddress } from '../../../host/network/local-address.js';
 import type { Settings } from '../../../host/settings.js';
-import type { OwnCalls } from '../../evidence/peers/evidence.js';
-
-/** The result of a request to a voter's peer URL. It has no `outcome` if the voter has responded. */
-type PeerResult = Partial<PeerFailure> & { readonly url: string };
+import { isUnconnected } from '../../evidence/peers/answers.js';
+import type { OwnCalls, PeerRow } from '../../evidence/peers/evidence.js';
 
 /**
  * Finds out whether the voters accept connections from this host, and whether their packets reach the address that it
@@ -20,11 +18,11 @@ type PeerResult = Partial<PeerFailure> & { readonly url: string };
 export async function probeOutboundPath(
   ownUrl: string,
   settings: Settings,
-  calls: readonly PeerResult[],
+  calls: readonly Pick<PeerRow, 'url' | 'answer'>[],
   { tls, timeoutMs }: PeerOptions,
 ): Promise<OwnCalls | undefined> {
   const advertised = canonicalHost(parseEndpointUrl(ownUrl)?.host ?? '');
-  const peer = parseEndpointUrl(calls.find(({ isConnected = true }) => isConnected)?.url ?? '');
+  const peer = parseEndpointUrl(calls.find(({ answer }) => !isUnconnected(answer))?.url ?? '');
   // An address that is not on this host may lead here through NAT or a proxy.
   if (
     peer === undefined ||
@@ -42,9 +40,7 @@ export async function probeOutboundPath(
     return { advertised, source, isRejected: false, isReached: true };
   }
   const isRejected =
-    calls.every(
-      ({ url, outcome }) => url.startsWith('https:') && /^E(?:CONNRESET|PIPE)$/u.test(outcome ?? ''),
-    ) &&
+    calls.every(({ answer }) => answer.kind === 'hangs-up') &&
     !mayConnectDifferently(settings) &&
     lacksAddress(tls.cert, source);
   const outcome = await connectPort(

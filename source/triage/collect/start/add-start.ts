@@ -41,11 +41,11 @@ export async function addStartEvidence(
       return {};
     }
     const etcd = findHostEtcd(view);
-    const [examined, paths] = await Promise.all([
+    const [examined, peers] = await Promise.all([
       report.value.examineStart(etcd, task),
-      etcd && report.value.probePeerPaths(etcd, view, before?.paths?.broken ?? []),
+      etcd && report.value.probePeers(etcd, view, before?.peers),
     ]);
-    return { start: { ...examined, paths, isThorough: task.isThorough, examinedAtMs } };
+    return { start: { ...examined, peers, isThorough: task.isThorough, examinedAtMs } };
   });
   const report = await reading;
   return addResults(evidence, [starts, report?.known === false ? { hostFiles: report } : {}]);

@@ -19,7 +19,7 @@ import type { LoadEvidence } from '../load/evidence.js';
 import type { LatencyRound, MemberSample, ReadSeries, Stall } from '../load/stalls.js';
 import type { LogEvidence } from '../logs/evidence.js';
 import type { RunRecord } from '../logs/runs.js';
-import type { PeerPaths } from '../peers/evidence.js';
+import type { PeerTable } from '../peers/evidence.js';
 import type { SplitEvidence } from '../split-brain/evidence.js';
 import type { Examination, StartCause, StartEvidence } from '../start/cause.js';
 import type { DatabaseSize, RecentWrites } from '../writes/evidence.js';
@@ -125,7 +125,7 @@ export interface HostChecks {
   /** Undefined unless the member responds. */
   readonly setup?: Examination | undefined;
   /** Undefined unless the member follows a leader. `StartEvidence` has the paths of any other member. */
-  readonly paths?: PeerPaths | undefined;
+  readonly peers?: PeerTable | undefined;
 }
 
 /** A linearizable read that was sent to one member. */

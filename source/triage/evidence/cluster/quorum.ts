@@ -2,7 +2,8 @@ import { dropPeriod } from '../../../base/text/sentence.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { findFailure } from '../../../host/probe-result.js';
 import { type DownMember, findDownMember, isDamaged, isListComplete } from '../host/down-member.js';
-import { findHostEtcd, findMemberOnHost, findPeerPaths } from '../host/own-member.js';
+import { findHostEtcd, findMemberOnHost } from '../host/own-member.js';
+import { findPeerRow, isUnconnected } from '../peers/answers.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { countUnseenVoters, measureMargin } from './margin.js';
 import {
@@ -27,9 +28,10 @@ export function findLossByPeerPorts(
     return undefined;
   }
   const { needed, unprobed } = measureMargin(evidence);
-  const closed = findVoters(evidence).filter(
-    (each) => each !== down.member && findPeerPaths(evidence)?.closed?.includes(each.name),
-  );
+  const closed = findVoters(evidence).filter((each) => {
+    const row = findPeerRow(evidence, each);
+    return row !== undefined && isUnconnected(row.answer) && row.hasConnection !== true;
+  });
   return unprobed === 0 || unprobed - closed.length >= needed ? undefined : { down, closed };
 }
 

@@ -10,7 +10,6 @@ import { isDefragmenting } from '../cluster/defragmentation.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import { findVoters, mayBeHealthy, newestRevision } from '../cluster/responding-members.js';
 import { hasNoWrites } from '../data-directories/own-data.js';
-import type { BrokenPath } from '../peers/evidence.js';
 import { findRivalOfData } from '../split-brain/sides.js';
 import { isOutOfConnections, needsReplacementData, type StartCause } from '../start/cause.js';
 import { judgeMemberPast, type MemberPast } from '../start/member-past.js';
@@ -84,15 +83,6 @@ export const listRejoinFlags = (down: DownMember | undefined): readonly string[]
   down?.causes.some(({ id }) => id === 'lost-entries' || id === 'inconsistent-data')
     ? ['--allow-intact-data']
     : [];
-
-/**
- * The broken network paths to other voters. Those voters may still run, so a new cluster must not be advised while
- * there is such a path.
- */
-export const listBrokenVoterPaths = (evidence: ClusterEvidence): readonly BrokenPath[] =>
-  findLocal(evidence)?.start?.paths?.broken.filter(
-    ({ isLearner, fault }) => !isLearner && fault.step !== 'inbound',
-  ) ?? [];
 
 /**
  * True if the members are known from the member list or the data directory. A configuration is not enough, because on

@@ -17,7 +17,6 @@ import type {
   MemberEvidence,
   QuotaEvidence,
 } from '../cluster/evidence.js';
-import type { PeerPaths } from '../peers/evidence.js';
 
 /**
  * The installation of "this host's member". A view from `listLocalViews` names it. Otherwise it is the first one, which
@@ -132,10 +131,6 @@ export const listOwnPeerUrls = ({ peerUrls, settings }: HostEtcd): readonly stri
 /** True if a distribution manages this cluster's members. `rescue`, `rejoin` and `repair` then refuse. */
 export const isManagedCluster = (evidence: ClusterEvidence): boolean =>
   distributionOf(findHostEtcd(evidence)?.installation).isManaged;
-
-/** Returns the probed paths from this host to the other members, whether its own member serves or not. */
-export const findPeerPaths = (evidence: ClusterEvidence): PeerPaths | undefined =>
-  findLocal(evidence)?.start?.paths ?? findLocal(evidence)?.checks?.paths;
 
 /**
  * Adds the quota in this host's files to members that do not report their own. It is known for the members on

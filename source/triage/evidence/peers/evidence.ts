@@ -1,30 +1,55 @@
+/** The table of peers: each member as this host sees it. */
+
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
+import type { BlockingRule } from '../network/blocking-rule.js';
 import type { InputFilter } from '../network/firewall.js';
 
-/** A fault between this host and a member's peer URL that a stopped member or a lost host cannot explain. */
-export type PathFault =
-  /** The name does not resolve, and the resolver or the name of this host's member fails too. */
-  | { readonly step: 'name' }
-  /** This host has no route to the address. */
-  | { readonly step: 'route' }
-  /**
-   * The peer port cannot be reached, although another port of the same address responds. A rejection cannot be told
-   * from a drop, because Linux limits its ICMP errors to about one a second. `clientPort` is set if the client port
-   * cannot be reached either.
-   */
-  | { readonly step: 'tcp'; readonly otherPort: number; readonly clientPort?: number | undefined }
-  /** The server responds with small packets, but its TLS handshake never arrives. */
-  | { readonly step: 'tls' }
-  /** The member responds at the URL in this host's configuration, and not at its URL in the member list. */
-  | { readonly step: 'moved'; readonly to: string }
-  /** The peer port serves this scheme, and the member list has the other scheme. */
-  | { readonly step: 'scheme'; readonly served: 'http' | 'https' }
-  /** The TLS handshake with this host's peer certificate fails with this error code. */
-  | { readonly step: 'certificate'; readonly error: string }
-  /** The member responds to this process, but etcd logs this line about it. */
-  | { readonly step: 'dial'; readonly line: string; readonly proxy?: PeerProxy | undefined }
-  /** The peer port of this host's own member is closed to the others. */
-  | { readonly step: 'inbound'; readonly reason: 'blocked' | 'not-listening' | 'no-callers' };
+/** One side's refusal of the other side's peer certificate. */
+export interface CertificateRefusal {
+  readonly by: 'this-host' | 'peer';
+  /** `address`: the SANs lack the member's address. `name`: the allowed common names or host names exclude it. */
+  readonly reason: 'authority' | 'expired' | 'address' | 'usage' | 'name' | 'missing' | 'unknown';
+}
+
+/** The result of a request for the member list at a peer URL. Its texts are safe. */
+export type PeerAnswer =
+  /** `isFinal` is false if the resolver itself has failed. */
+  | { readonly kind: 'unknown-name'; readonly isFinal: boolean }
+  | { readonly kind: 'no-route' }
+  | { readonly kind: 'refused' }
+  /** A rejection by ICMP counts as silence, because Linux limits its ICMP errors to about one a second. */
+  | { readonly kind: 'silent' }
+  /** The connection is accepted, and nothing follows. A frozen process does that too. */
+  | { readonly kind: 'stalls'; readonly losesLargePackets: boolean }
+  | { readonly kind: 'other-scheme'; readonly served: 'http' | 'https' }
+  | { readonly kind: 'tls-fails'; readonly refusal: CertificateRefusal; readonly detail: string }
+  /** etcd does that to a caller whose certificate is revoked, or lacks the source address. */
+  | { readonly kind: 'hangs-up' }
+  | { readonly kind: 'no-peer-port'; readonly detail: string }
+  | { readonly kind: 'other-cluster'; readonly clusterId: bigint; readonly members: readonly KnownMember[] }
+  /** A member of this cluster, or of any cluster if this host knows no cluster id. */
+  | { readonly kind: 'member'; readonly members: readonly KnownMember[] }
+  /** This process lacks the peer certificate, so its handshake is not the handshake of etcd. */
+  | { readonly kind: 'untested' };
+
+/** A sign that the host of a member is up, although its peer URL accepts no connection. */
+export type HostSign =
+  /** This port of the same address responds. `clientPort` is set if the client port does not. */
+  | { readonly kind: 'port'; readonly port: number; readonly clientPort?: number | undefined }
+  /** The member serves clients at another address. */
+  | { readonly kind: 'client-url'; readonly url: string };
+
+/** The calls from one address that this host's member has recently rejected for one reason. */
+export interface RejectedCalls {
+  readonly source: string;
+  /** True if the member has not listed `source` as its address. */
+  readonly isOtherSource: boolean;
+  /** Undefined if the caller does not use TLS. */
+  readonly refusal: CertificateRefusal | undefined;
+  readonly count: number;
+  /** The last line, quoted. */
+  readonly line: string;
+}
 
 /** The proxy through which etcd calls its peers. It has no secrets. */
 export interface PeerProxy {
@@ -37,13 +62,41 @@ export interface PeerProxy {
   readonly place: string | undefined;
 }
 
-export interface BrokenPath {
-  readonly name: string;
+/** An error with which etcd keeps failing to call a peer. */
+export interface DialError {
+  readonly line: string;
+  readonly refusal?: CertificateRefusal | undefined;
+  readonly proxy?: PeerProxy | undefined;
+}
+
+export interface PeerRow {
+  /** Undefined for an address that only this host's settings have. */
+  readonly member: KnownMember | undefined;
+  /** The URL that works best, because etcd tries each. */
   readonly url: string;
-  readonly isLearner: boolean;
-  readonly fault: PathFault;
+  readonly answer: PeerAnswer;
   /** Wall time in milliseconds. */
-  readonly seenAtMs: number;
+  readonly askedAtMs: number;
+  /** Whether etcd itself has a live connection to that URL. Undefined if the sockets do not show it. */
+  readonly hasConnection?: boolean | undefined;
+  /** Whether the member has a live connection to this host's peer port. Undefined if the sockets do not show it. */
+  readonly isCalling?: boolean | undefined;
+  readonly sign?: HostSign | undefined;
+  readonly blockingRule?: BlockingRule | undefined;
+  /** The URL in this host's settings at which the cluster answers instead. */
+  readonly movedTo?: string | undefined;
+  /** Set if its name leads to this address, which belongs to another member too. */
+  readonly sharedAddress?: string | undefined;
+  readonly rejected?: RejectedCalls | undefined;
+  readonly dialError?: DialError | undefined;
+}
+
+/** The listed peer URL of this host's member. It is asked only while no peer is connected to it. */
+export interface OwnRow extends Pick<PeerRow, 'url' | 'movedTo'> {
+  readonly isCalled?: boolean;
+  readonly answer?: PeerAnswer | undefined;
+  /** Why it accepts no connection, if this host shows that. */
+  readonly closure?: 'blocked' | 'not-listening' | 'other-address' | undefined;
 }
 
 /**
@@ -61,37 +114,17 @@ export interface OwnCalls {
   readonly isReached: boolean;
 }
 
-/** A member that was added and has never started, and whose peer URL does not lead to its host. */
-export interface UnreachedMember {
-  readonly url: string;
-  /** True if a connection to that URL is neither accepted nor refused. */
-  readonly isSilent: boolean;
-  /** The source address of a connection with this member's certificate that etcd has rejected. */
-  readonly caller: string | undefined;
-}
-
 /** The client and peer ports of the members, and the filters of this host that the members' packets must pass. */
 export interface MemberAccess {
   readonly ports: readonly number[];
   readonly filters: readonly InputFilter[];
 }
 
-/** The member list that another member has returned at its peer port. */
-export interface PeerList {
-  readonly peerUrls: readonly string[];
-  readonly members: readonly KnownMember[];
-}
-
-export interface PeerPaths {
-  /** Set only if a firewall can explain a broken path. */
+export interface PeerTable {
+  readonly own?: OwnRow | undefined;
+  /** The other members. */
+  readonly rows: readonly PeerRow[];
+  /** Set only if a firewall can explain an answer. */
   readonly access?: MemberAccess | undefined;
-  /** Only kept while this host's member does not serve. */
-  readonly lists?: readonly PeerList[];
-  readonly broken: readonly BrokenPath[];
-  /** The other members that have responded at a peer URL as members of this cluster. */
-  readonly proven: readonly string[];
-  /** The members whose peer ports accept no connection from this host. */
-  readonly closed?: readonly string[];
   readonly calls?: OwnCalls | undefined;
-  readonly unreached?: readonly UnreachedMember[];
 }

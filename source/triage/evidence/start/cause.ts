@@ -3,7 +3,7 @@ import type { Entry } from '../../../host/logs/entry.js';
 import { quoteLine } from '../../../host/logs/quote.js';
 import { validityTraits } from '../configuration/validity.js';
 import { citeLine, type Facts } from '../facts.js';
-import type { PeerPaths } from '../peers/evidence.js';
+import type { PeerTable } from '../peers/evidence.js';
 import type { CauseId } from './cause-ids.js';
 import type { CauseDetails } from './details.js';
 import { type Catalogue, type KnownMessage, matchesMessage } from './messages/message.js';
@@ -161,7 +161,7 @@ export interface StartEvidence extends Examination {
   readonly dismissed?: readonly Dismissal[];
   /** True if the log has an error about a certificate, and the peer certificate of this host has passed all checks. */
   readonly hasValidPeerCertificate?: boolean;
-  readonly paths?: PeerPaths | undefined;
+  readonly peers?: PeerTable | undefined;
   /** Set if the manifest is parked. */
   readonly manifestProof?: ManifestProof | undefined;
   /** False while only the quick checks of the data have run. */

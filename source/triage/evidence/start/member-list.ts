@@ -9,6 +9,8 @@ import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import { findVoters, namesOf } from '../cluster/responding-members.js';
 import { findHostEtcd, findLocal, findMemberOnHost, isManagedCluster } from '../host/own-member.js';
+import { findPeerRow, findPeerTable } from '../peers/answers.js';
+import { listBrokenPaths } from '../peers/broken-paths.js';
 import type { OwnCalls } from '../peers/evidence.js';
 import type { StartCause } from './cause.js';
 import {
@@ -137,15 +139,17 @@ export const listWorkingVoters = (evidence: ClusterEvidence): readonly MemberEvi
  * broken only towards this host does not count, because the leader connects to a member only to send a snapshot.
  */
 export function describeJoinObstacle(evidence: ClusterEvidence): string | undefined {
-  const { broken = [], calls } = findLocal(evidence)?.start?.paths ?? {};
+  const calls = findPeerTable(evidence)?.calls;
   const voters = listWorkingVoters(evidence);
-  const isBlocked = (voter: MemberEvidence): boolean =>
-    broken.some(({ name, fault }) => name === voter.name && (fault.step === 'tcp' || fault.step === 'route'));
   if (calls?.isRejected === true) {
     return describeRejection(voters, calls);
   }
+  // A name may resolve in etcd's container.
+  const isBlocked = (voter: MemberEvidence): boolean =>
+    findPeerRow(evidence, voter)?.answer.kind !== 'member' &&
+    listBrokenPaths(evidence).some(({ member, fault }) => member === voter && fault.step !== 'name');
   return voters.length > 0 && voters.every(isBlocked)
-    ? `this host cannot reach the peer port of ${namesOf(voters)}`
+    ? `this host gets no member list from the peer port of ${namesOf(voters)}`
     : undefined;
 }
 
@@ -159,7 +163,7 @@ const describeRejection = (voters: readonly MemberEvidence[], calls: OwnCalls): 
  * address. A "call" is a connection to a peer port.
  */
 export function findRejection(evidence: ClusterEvidence, isNew: boolean): StartCause | undefined {
-  const calls = findLocal(evidence)?.start?.paths?.calls;
+  const calls = findPeerTable(evidence)?.calls;
   if (calls?.isRejected !== true) {
     return undefined;
   }

@@ -7,7 +7,7 @@ import type { ClusterEvidence } from '../cluster/evidence.js';
 import { isListedAsNew, quorumSize } from '../cluster/responding-members.js';
 import { hasNoWrites } from '../data-directories/own-data.js';
 import { findHostEtcd, findLocal, findMemberOnHost } from '../host/own-member.js';
-import type { PeerList } from '../peers/evidence.js';
+import { listPeerLists, type PeerList } from '../peers/answers.js';
 import type { CauseId } from './cause-ids.js';
 
 /**
@@ -53,7 +53,7 @@ export function findOtherInitialList(evidence: ClusterEvidence): PeerList | unde
   // etcd derives a member's id from its peer URLs and the token.
   const hasOtherId = ({ id }: KnownMember) =>
     id !== undefined && own.every((each) => each.id !== undefined && each.id !== id);
-  return findLocal(evidence)?.start?.paths?.lists?.find(
+  return listPeerLists(evidence).find(
     ({ members }) => members.length > 0 && (!haveSameUrls(members, own) || members.every(hasOtherId)),
   );
 }
@@ -101,7 +101,7 @@ export function findAddition(evidence: ClusterEvidence): Addition | undefined {
 function listMemberLists(evidence: ClusterEvidence) {
   const { membership, members, quorumRead } = evidence;
   const ofClient: readonly (readonly KnownMember[])[] = membership.known ? [members] : [];
-  const ofPeers = quorumRead.known ? [] : (findLocal(evidence)?.start?.paths?.lists ?? []);
+  const ofPeers = quorumRead.known ? [] : listPeerLists(evidence);
   return [...ofClient, ...ofPeers.map((list) => list.members)];
 }
 
@@ -111,7 +111,7 @@ function listMemberLists(evidence: ClusterEvidence) {
  * A learner cannot join without a quorum.
  */
 function isAdditionProven(evidence: ClusterEvidence, { members, own }: Addition): boolean {
-  const asked = findLocal(evidence)?.start?.paths?.lists?.flatMap(({ peerUrls }) => peerUrls) ?? [];
+  const asked = listPeerLists(evidence).flatMap(({ peerUrls }) => peerUrls);
   const voters = members.filter(({ isLearner }) => !isLearner);
   const others = voters.filter(({ peerUrls }) => !sharesUrl(peerUrls, asked));
   return evidence.quorumRead.known || (!own.isLearner && others.length < quorumSize(voters.length));

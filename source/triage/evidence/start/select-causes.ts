@@ -5,6 +5,8 @@ import { memberLabel } from '../cluster/responding-members.js';
 import { createMountCause } from '../disk/mounts.js';
 import { chainFacts } from '../facts.js';
 import { findLocal, findMemberOnHost } from '../host/own-member.js';
+import { listPeerLists, listReachedMembers } from '../peers/answers.js';
+import { listBrokenPaths } from '../peers/broken-paths.js';
 import {
   hasCorrection,
   isMisdirected,
@@ -145,7 +147,7 @@ function selectBeforeData(corrections: readonly StartCause[]): readonly StartCau
 function explainRunning(evidence: ClusterEvidence, dismissed: readonly Dismissal[]): readonly StartCause[] {
   const local = findLocal(evidence);
   // A broken path to a voter is the better explanation.
-  const isCutOff = local?.start?.paths?.broken.some(({ isLearner }) => !isLearner) === true;
+  const isCutOff = listBrokenPaths(evidence).some(({ member }) => !member.isLearner);
   if (!evidence.quorumRead.known || local?.isListening !== true || isCutOff) {
     return [];
   }
@@ -193,7 +195,7 @@ function selectJoinCauses(
     return undefined;
   }
   // A peer that has just returned its member list refutes the log.
-  const isReached = (findLocal(evidence)?.start?.paths?.lists ?? []).length > 0;
+  const isReached = listPeerLists(evidence).length > 0;
   return [
     ...corrections.filter(({ id }) => !(isReached && id === 'peers-unreachable')),
     {
@@ -225,8 +227,8 @@ export function checkAgainstCluster(evidence: ClusterEvidence, hasData: boolean)
     // etcd logs the same errors about the certificates of its peers and its clients. If the others work together and
     // refuse this host, the fault is here, even if its files agree with each other.
     'fault-is-local': () =>
-      start?.hasValidPeerCertificate === true && (!hasQuorum || (start.paths?.proven.length ?? 0) > 0)
-        ? { reason: 'the peer certificate of this host is valid' }
+      start?.hasValidPeerCertificate === true && (!hasQuorum || listReachedMembers(evidence).length > 0)
+        ? { reason: 'the peer certificate of this host is valid, so the line is about a peer or a client' }
         : undefined,
     // A healthy member also logs a cluster id mismatch if the other side is wrong. If a cluster responds, the comparison
     // of the data directory with that cluster decides.

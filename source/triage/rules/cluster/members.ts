@@ -25,6 +25,7 @@ import {
 import { findSilentEndpoints } from '../../evidence/cluster/silent-endpoints.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findHostEtcd, findLocal, listLocalViews } from '../../evidence/host/own-member.js';
+import { describeAbsence, isAnswering } from '../../evidence/peers/answers.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
 import { joinSteps } from '../../result/finding.js';
 import { explainMissedListener } from '../host/missed-listener.js';
@@ -35,6 +36,7 @@ import { commandsOf, describeFirstChecks } from '../steps/member-commands.js';
 import { clusterCodes, judgeClusters } from './other-clusters.js';
 import {
   describeFailures,
+  examineRunning,
   hasBadDates,
   judgeRequiredUnstartedVoters,
   judgeSilentMembers,
@@ -126,13 +128,20 @@ function reportNoResponses(evidence: ClusterEvidence): readonly ResponseVerdict[
   }
   const check = message`on ${own === undefined ? 'a member’s host' : 'the other hosts'}, ${describeFirstChecks(evidence)}; then check the network to ${own === undefined ? 'it' : 'them'}`;
   const parked = down?.etcd.parkedManifest;
+  const others = members.filter((member) => member !== own);
+  const running = others.filter((member) => isAnswering(evidence, member));
+  const silence =
+    running.length === 0
+      ? 'no member responds'
+      : `no member serves clients: ${describeAbsence(evidence, running)}`;
+  const forOthers = running.length === others.length ? examineRunning(running) : check;
   const verdict: ResponseVerdict = {
     severity: 'critical',
     code: 'no-member-responds',
     title:
       parked === undefined
-        ? 'no member responds'
-        : `no member responds, and the manifest of etcd was moved to ${safeText(parked)}`,
+        ? silence
+        : `${silence}, and the manifest of etcd was moved to ${safeText(parked)}`,
     why: 'nothing can be read or written from here',
     evidence: [
       ...(members.length === 0 ? ['no member is known'] : describeFailures(members)),
@@ -140,7 +149,7 @@ function reportNoResponses(evidence: ClusterEvidence): readonly ResponseVerdict[
     ],
     ...(findHostEtcd(evidence) === undefined
       ? adviseFromOutside(evidence, check)
-      : suggestWithoutQuorum(evidence, members.every((member) => member === own) ? '' : check)),
+      : suggestWithoutQuorum(evidence, others.length === 0 ? '' : forOthers)),
     ...explainMissedListener(
       evidence,
       members.map(({ endpoint }) => endpoint),

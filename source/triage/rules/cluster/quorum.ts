@@ -27,11 +27,13 @@ import {
 import { findDownMember, nameOf } from '../../evidence/host/down-member.js';
 import { findHostEtcd, isManagedCluster } from '../../evidence/host/own-member.js';
 import { learnerProgress } from '../../evidence/membership/learner-progress.js';
+import { describeAbsence, isAnswering } from '../../evidence/peers/answers.js';
 import type { Advice } from '../../result/finding.js';
 import { defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { suggestWithoutQuorum } from '../start/down-member.js';
 import { promotionCommand } from '../steps/advised-commands.js';
 import { commandsOf, describeFirstChecks } from '../steps/member-commands.js';
+import { examineRunning } from './silent-members.js';
 
 const codes = ['quorum-lost', 'linearizable-reads-fail'] as const;
 type Code = (typeof codes)[number];
@@ -97,13 +99,14 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin): Verdict<C
       !['other-cluster', 'not-permitted', 'out-of-reach'].includes(status.why.reason) &&
       !contact?.isConnected,
   );
-  const names = namesOf(silent);
   const refusing = isLoginImpossible(evidence) ? margin.unprobed : 0;
   const isLost = margin.spare + Math.max(refusing, countUnseenVoters(evidence)) < 0 && silent.length > 0;
   const { log } = commandsOf(evidence);
   const { member: own, past } = findDownMember(evidence) ?? {};
-  const others = silent.filter((member) => member !== own && !isUnstarted(member)).map(memberLabel);
-  const added = silent
+  const stopped = silent.filter((member) => !isAnswering(evidence, member));
+  const others = stopped.filter((member) => member !== own && !isUnstarted(member)).map(memberLabel);
+  const running = silent.filter((member) => member !== own && !stopped.includes(member));
+  const added = stopped
     .filter((member) => isUnstarted(member) && (member !== own || past === undefined))
     .map(
       (member) =>
@@ -121,7 +124,7 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin): Verdict<C
     severity: 'critical',
     code: isLost ? 'quorum-lost' : 'linearizable-reads-fail',
     title: isLost
-      ? `${describeTunnelView(evidence) ?? 'quorum is lost'}: ${names} ${silent.length === 1 ? 'does' : 'do'} not respond`
+      ? `${describeTunnelView(evidence) ?? 'quorum is lost'}: ${describeAbsence(evidence, silent)}`
       : 'linearizable reads are not served',
     why: needsQuorum,
     evidence:
@@ -129,7 +132,17 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin): Verdict<C
         ? failure
         : [describeResponding({ ...margin, responding: margin.responding + refusing }), failure],
     ...(isLost
-      ? suggestWithoutQuorum(evidence, joinTexts([...(others.length === 0 ? [] : [start]), ...added], '. '))
+      ? suggestWithoutQuorum(
+          evidence,
+          joinTexts(
+            [
+              ...(others.length === 0 ? [] : [start]),
+              ...added,
+              ...(running.length === 0 ? [] : [examineRunning(running)]),
+            ],
+            '. ',
+          ),
+        )
       : {
           next: message`find out why the members do not agree on a leader. Read the log on their hosts: ${log}`,
         }),

@@ -30,7 +30,9 @@ import {
   quorumSize,
 } from '../../evidence/cluster/responding-members.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
-import { findHostEtcd, findPeerPaths } from '../../evidence/host/own-member.js';
+import { findHostEtcd } from '../../evidence/host/own-member.js';
+import { describeAbsence, findPeerRow, isAnswering } from '../../evidence/peers/answers.js';
+import { listBrokenPaths } from '../../evidence/peers/broken-paths.js';
 import { type Advice, joinSteps } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { buildSubject, reportUnknown, type Verdict } from '../rule.js';
@@ -76,11 +78,19 @@ export function judgeSilentMembers(
   const downLearners = down.filter((member) => member.isLearner && !heardLearners.includes(member));
   const hidden = [...blocked, ...heardLearners, ...downVoters.filter((member) => mayRun(evidence, member))];
   const lost = downVoters.filter((member) => !hidden.includes(member));
+  // A member that runs, or whose path is broken, gets other steps than a member that is down.
+  const groupByState = (members: readonly MemberEvidence[]) =>
+    listGroups(members, (member) =>
+      [
+        isAnswering(evidence, member),
+        listBrokenPaths(evidence).some((path) => path.member === member),
+      ].join(),
+    );
   return [
-    ...(lost.length === 0 ? [] : [judgeDownVoters(evidence, lost)]),
-    ...(hidden.length === 0 ? [] : [reportUnreachable(evidence, hidden)]),
+    ...groupByState(lost).map((group) => judgeDownVoters(evidence, group)),
+    ...groupByState(hidden).map((group) => reportUnreachable(evidence, group)),
     ...(connected.length === blocked.length ? [] : [reportConnected(connected)]),
-    ...(downLearners.length === 0 ? [] : [judgeDownLearners(evidence, downLearners)]),
+    ...groupByState(downLearners).map((group) => judgeDownLearners(evidence, group)),
     ...untrusted.filter((member) => !hasBadDates(member, evidence.probedAtMs)).map(reportTlsFailure),
     // Without a quorum no member can be removed, and the finding about it leads to `recover`.
     ...unstarted
@@ -108,27 +118,30 @@ export function describeFailures(members: readonly MemberEvidence[]): readonly s
   });
 }
 
-function judgeDownVoters(evidence: ClusterEvidence, down: readonly MemberEvidence[]): Verdict<Code> {
-  const names = namesOf(down);
-  const [verb, host] = down.length === 1 ? ['does', 'its host'] : ['do', 'their hosts'];
+/** Replaces the advice to start a member whose peer port answers. */
+export const examineRunning = (members: readonly MemberEvidence[]): Text =>
+  message`etcd runs on the ${members.length === 1 ? 'host' : 'hosts'} of ${namesOf(members)}. To see why it serves no client, run there: ${onOtherHost('triage')}`;
+
+function judgeDownVoters(evidence: ClusterEvidence, down: Group<MemberEvidence>): Verdict<Code> {
+  const host = down.length === 1 ? 'its host' : 'their hosts';
   const isLast = measureMargin(evidence).spare === 0;
   const replacement = suggestReplacement(evidence, down);
   return {
     severity: 'warning',
     code: 'member-down',
     ...buildSubject(down.map(memberLabel)),
-    title: `${names} ${verb} not respond${isLast ? ': the next failure stops the cluster' : ''}`,
+    title: `${describeAbsence(evidence, down)}${isLast ? ': the next failure stops the cluster' : ''}`,
     why: 'a member counts for the quorum even when it is down. Until it is back, do not restart, defragment or upgrade another member',
     evidence: describeFailures(down),
     next: message`on ${host}, ${describeFirstChecks(evidence)}. ${joinSteps(replacement.next)}`,
     commands: replacement.commands,
+    ...(isAnswering(evidence, down[0]) && { next: examineRunning(down), commands: [] }),
   };
 }
 
 /** Recommends no replacement, because the members may be healthy. */
-function reportUnreachable(evidence: ClusterEvidence, hidden: readonly MemberEvidence[]): Verdict<Code> {
-  const [verb, object, host] =
-    hidden.length === 1 ? ['does', 'it', 'its host'] : ['do', 'them', 'their hosts'];
+function reportUnreachable(evidence: ClusterEvidence, hidden: Group<MemberEvidence>): Verdict<Code> {
+  const [object, host] = hidden.length === 1 ? ['it', 'its host'] : ['them', 'their hosts'];
   const { status, log } = commandsOf(evidence);
   const isOnMember = findHostEtcd(evidence) !== undefined;
   const contacts = hidden.map(({ id }) => findMembersInContact(evidence, id));
@@ -141,7 +154,7 @@ function reportUnreachable(evidence: ClusterEvidence, hidden: readonly MemberEvi
     severity: 'warning',
     code: 'member-unreachable',
     ...buildSubject(hidden.map(memberLabel)),
-    title: `${namesOf(hidden)} ${verb} not respond here, but ${reason}`,
+    title: `${describeAbsence(evidence, hidden)} here, but ${reason}`,
     why: isOnMember
       ? `clients on this host cannot fail over to ${object}, and etcdscope cannot judge ${object}`
       : `this host cannot reach ${object}, so etcdscope cannot judge ${object}`,
@@ -198,18 +211,18 @@ function reportTlsFailure(member: MemberEvidence): Verdict<Code> {
   };
 }
 
-function judgeDownLearners(evidence: ClusterEvidence, down: readonly MemberEvidence[]): Verdict<Code> {
-  const names = namesOf(down);
+function judgeDownLearners(evidence: ClusterEvidence, down: Group<MemberEvidence>): Verdict<Code> {
   const [first] = down;
   return {
     severity: 'warning',
     ...buildSubject(down.map(memberLabel)),
     code: 'learner-down',
-    title: down.length === 1 ? `learner ${names} does not respond` : `learners ${names} do not respond`,
+    title: `${down.length === 1 ? 'learner' : 'learners'} ${describeAbsence(evidence, down)}`,
     why: 'it cannot catch up, and etcd accepts no other learner while this learner is a member',
     evidence: describeFailures(down),
     next: message`on its host, ${describeFirstChecks(evidence)}. If the learner is not needed any more, remove it`,
-    commands: first?.id === undefined ? [] : [removalCommand(first.id)],
+    commands: first.id === undefined ? [] : [removalCommand(first.id)],
+    ...(isAnswering(evidence, first) && { next: examineRunning(down), commands: [] }),
   };
 }
 
@@ -225,7 +238,9 @@ const adviceByReason: Readonly<Partial<Record<ProbeFailureReason, string>>> = {
 function judgeUnprobed(evidence: ClusterEvidence, members: Group<MemberEvidence>): Verdict<Code> {
   const names = namesOf(members);
   if (members.every((member) => isUnpublished(member) && !isRunning(member))) {
-    const next = message`on ${members.length === 1 ? 'its host' : 'their hosts'}, ${describeFirstChecks(evidence)}`;
+    const next = members.every((member) => isAnswering(evidence, member))
+      ? examineRunning(members)
+      : message`on ${members.length === 1 ? 'its host' : 'their hosts'}, ${describeFirstChecks(evidence)}`;
     return {
       ...reportUnknown(`${names}: status`, describeFailures(members), next, names),
       traits: ['about-absent-member'],
@@ -248,6 +263,11 @@ function judgeAdded(evidence: ClusterEvidence, member: MemberEvidence): Verdict<
     return {
       ...judgeUnstarted(member, measureMargin(evidence).spare === 0),
       ...blameAddress(evidence, member),
+      ...(isAnswering(evidence, member) && {
+        title: `not joined: the member added for ${safeText(member.peerUrls[0] ?? '')} answers only on the peer port`,
+        next: examineRunning([member]),
+        commands: [],
+      }),
     };
   }
   const name = memberLabel(member);
@@ -291,14 +311,17 @@ function judgeUnstarted(member: MemberEvidence, isLast: boolean): Verdict<Code> 
  */
 function blameAddress(
   evidence: ClusterEvidence,
-  { id = 0n, peerUrls }: MemberEvidence,
+  member: MemberEvidence,
 ): Pick<Verdict, 'title' | 'evidence' | 'next' | 'commands'> | undefined {
-  const unreached = findPeerPaths(evidence)?.unreached?.find(({ url }) => peerUrls.includes(url));
-  if (unreached === undefined) {
+  const { url = '', answer, rejected } = findPeerRow(evidence, member) ?? {};
+  // A host that is up refuses the connection until its member starts.
+  const isSilent = answer?.kind === 'silent' || answer?.kind === 'no-route';
+  const caller = rejected?.isOtherSource === true ? rejected.source : undefined;
+  if (!isSilent && caller === undefined) {
     return undefined;
   }
-  const { url, isSilent, caller } = unreached;
-  const removal = (condition: string) => buildStep(`${condition}remove the member`, removalCommand(id));
+  const removal = (condition: string) =>
+    buildStep(`${condition}remove the member`, removalCommand(member.id ?? 0n));
   return {
     title: `never started: ${isSilent ? 'this host cannot reach ' : ''}the member added for ${safeText(url)}`,
     ...(caller === undefined
@@ -351,7 +374,9 @@ export function judgeRequiredUnstartedVoters(evidence: ClusterEvidence): readonl
             `a quorum needs ${quorumSize(voters)}`,
           ],
           ...joinAdvice(
-            describeFirstStart(awaited),
+            awaited.every((member) => isAnswering(evidence, member))
+              ? examineRunning(awaited)
+              : describeFirstStart(awaited),
             suggestRecover('if that is not possible, continue alone: the recover command shows how'),
           ),
         },

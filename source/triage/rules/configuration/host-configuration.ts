@@ -6,8 +6,9 @@ import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { findValue } from '../../../host/probe-result.js';
 import { message, setting } from '../../../messages/message.js';
-import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-command.js';
+import { hostCommand, onExamined, onOtherHost, onThisHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { listRequiredUnstartedVoters } from '../../evidence/cluster/quorum.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { describeAbsentMounts, describeObsoleteMounts, isOfContainer } from '../../evidence/disk/mounts.js';
 import {
@@ -20,7 +21,9 @@ import {
   listListenedUrls,
 } from '../../evidence/host/own-member.js';
 import { findSplitBrain } from '../../evidence/split-brain/sides.js';
+import type { Advice } from '../../result/finding.js';
 import { wholeCluster } from '../../result/finding.js';
+import { buildStep, joinAdvice } from '../advice.js';
 import { findMountFault } from '../disk/mount-fault.js';
 import { defineRule, reportOk, type Verdict } from '../rule.js';
 import { adviseOnCause } from '../start/correction.js';
@@ -205,11 +208,23 @@ function judgeLoopbackPeer(evidence: ClusterEvidence): Verdict<Code> | undefined
     severity: 'warning',
     code: 'loopback-peer-url',
     link: 'peers',
+    traits: ['about-path'],
     subject: name,
     title: `${name} has the peer URL ${listed}, which other hosts cannot reach`,
     why: 'a new member cannot join, and adding a voting member stops the cluster',
     evidence: `the member list has ${listed}, and this host’s files have ${safeText(configured.join())}`,
     next: 'give the member the peer URL of this host. It needs no restart',
     commands: [onExamined('member', 'update', hexId(member.id), `--peer-urls=${configured.join()}`)],
+    ...(listRequiredUnstartedVoters(evidence).length > 0 && continueAlone(evidence, name)),
   };
 }
+
+/** The member list changes only with a quorum, and the added member cannot join to give one. */
+const continueAlone = (evidence: ClusterEvidence, name: string): Advice =>
+  joinAdvice(
+    buildStep(
+      `the added member cannot join through that URL, so ${name} has all data. Continue with ${name} alone, which also corrects its peer URL`,
+      isManagedCluster(evidence) ? onExamined('recover') : onThisHost('repair', '--new-cluster'),
+    ),
+    message`on the host of the added member, run ${onOtherHost('triage')}, which shows how to join`,
+  );

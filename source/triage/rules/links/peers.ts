@@ -1,7 +1,8 @@
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { isRunning } from '../../evidence/cluster/responding-members.js';
 import { isListComplete } from '../../evidence/host/down-member.js';
-import { findMemberOnHost, findPeerPaths } from '../../evidence/host/own-member.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { listReachedMembers } from '../../evidence/peers/answers.js';
 import type { Proof } from '../../result/chain.js';
 import { nothingToCheck, proven, unchecked } from '../link.js';
 import { listConnections, peerConnectionsRule } from '../peers/peer-connections.js';
@@ -26,8 +27,8 @@ function provePeers(evidence: ClusterEvidence): Proof {
     return unchecked('not every member responds');
   }
   const own = findMemberOnHost(evidence);
-  const reached = findPeerPaths(evidence)?.proven;
-  if (members.every((member) => member === own || reached?.includes(member.name))) {
+  const reached = listReachedMembers(evidence);
+  if (members.every((member) => member === own || reached.includes(member))) {
     return proven('this host reaches the peer URL of each member');
   }
   if (listConnections(evidence).length > 0) {

@@ -2,12 +2,11 @@ import { byteSize, duration, percent, perSecond, shortDuration } from '../../../
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
-import { findPeerPaths } from '../../evidence/host/own-member.js';
 import type { HostLoad } from '../../evidence/load/evidence.js';
 import { isFailing } from '../../evidence/load/failing-members.js';
 import { lastingWindowMs } from '../../evidence/load/plan-measurement.js';
 import { exceedsMemoryLimit, findShortage, type Shortage } from '../../evidence/load/shortage.js';
-import type { PathFault } from '../../evidence/peers/evidence.js';
+import { listBrokenPaths, type PathFault } from '../../evidence/peers/broken-paths.js';
 import { needsReplacementData, type StartCause } from '../../evidence/start/cause.js';
 import type { Advice } from '../../result/finding.js';
 import { defineRule, type Verdict } from '../rule.js';
@@ -51,12 +50,19 @@ function judgeHostResources(evidence: ClusterEvidence): readonly Verdict<(typeof
 /** A shortage can bring these about. */
 const timeoutCauses: readonly StartCause['id'][] = ['peers-unreachable', 'probe-failed'];
 
-/** Unlike the other faults of a path, these are not concluded from a timeout. */
-const certainSteps: readonly PathFault['step'][] = ['moved', 'scheme', 'route', 'certificate'];
+/** These faults of a path are concluded from a timeout. */
+const timeoutSteps: readonly PathFault['step'][] = [
+  'name',
+  'tcp',
+  'large-packets',
+  'dial',
+  'no-calls',
+  'own-port',
+];
 
 /** More CPU time or memory would not bring back a member whose configuration, data, membership or peer path is wrong. */
 const hasOwnFault = (evidence: ClusterEvidence): boolean =>
-  findPeerPaths(evidence)?.broken.some(({ fault }) => certainSteps.includes(fault.step)) ||
+  listBrokenPaths(evidence).some(({ fault }) => !timeoutSteps.includes(fault.step)) ||
   findDownMember(evidence)?.causes.some(
     (cause) =>
       (cause.concerns === 'configuration' && !timeoutCauses.includes(cause.id)) ||

@@ -78,5 +78,5 @@ function judgePeerConnections(evidence: ClusterEvidence): readonly Verdict<'peer
   ];
 }
 
-export const isStarting = ({ metrics }: MemberEvidence): boolean =>
+const isStarting = ({ metrics }: MemberEvidence): boolean =>
   metrics.known && (metrics.value.uptimeMs ?? startingMs) < startingMs;

@@ -30,7 +30,6 @@ import {
   findDownMember,
   hasCompetingCluster,
   isListComplete,
-  listBrokenVoterPaths,
   listRejoinFlags,
   nameOf,
 } from '../../evidence/host/down-member.js';
@@ -41,6 +40,8 @@ import {
   isManagedCluster,
   listOwnPeerUrls,
 } from '../../evidence/host/own-member.js';
+import { isAnswering } from '../../evidence/peers/answers.js';
+import { listBrokenVoterPaths } from '../../evidence/peers/broken-paths.js';
 import { isPending } from '../../evidence/start/cause.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
 import { hasTriedToStart } from '../../evidence/start/member-past.js';
@@ -74,13 +75,14 @@ export function judgeDownMember(
 ): Verdict<HostMemberCode> {
   const [code, state, link] = states[down.data];
   const isVoter = down.member?.isLearner === false;
+  const isWaiting = code === 'member-down' && down.member !== undefined && isAnswering(evidence, down.member);
   const needsRejoin = hasQuorum && down.data !== 'intact' && down.data !== 'unreadable';
   return {
     severity: 'warning',
     code,
     link,
     subject: nameOf(down),
-    title: `${nameOf(down)} ${state}${isLast && isVoter ? ': the next failure stops the cluster' : ''}`,
+    title: `${nameOf(down)} ${isWaiting ? 'runs, but serves no client' : state}${isLast && isVoter ? ': the next failure stops the cluster' : ''}`,
     why: describeImpact(evidence, down, hasQuorum),
     evidence: [
       down.member && findFailure(down.member.status)?.replace(/\.$/u, ''),

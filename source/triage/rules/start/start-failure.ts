@@ -20,7 +20,6 @@ import {
   isAlone,
   isDamaged,
   isListComplete,
-  listBrokenVoterPaths,
   nameOf,
 } from '../../evidence/host/down-member.js';
 import {
@@ -31,6 +30,7 @@ import {
   findServingOnHost,
   isManagedCluster,
 } from '../../evidence/host/own-member.js';
+import { listBrokenPaths, listBrokenVoterPaths } from '../../evidence/peers/broken-paths.js';
 import {
   causeTraits,
   hasCauseTrait,
@@ -52,11 +52,9 @@ import { checkAgainstCluster } from '../../evidence/start/select-causes.js';
 import { canJoinByStart, listStartDoubts } from '../../evidence/start/start-doubt.js';
 import { type Advice, wholeCluster } from '../../result/finding.js';
 import { rankLink } from '../../result/links.js';
-import { isProblem } from '../../result/severity.js';
 import { addNote, buildStep, joinAdvice } from '../advice.js';
 import { hasBadDates } from '../cluster/silent-members.js';
 import { findMountFault } from '../disk/mount-fault.js';
-import { judgePeerPaths } from '../peers/peer-paths.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { suggestRecover } from '../steps/advised-commands.js';
 import {
@@ -140,26 +138,23 @@ function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>
 }
 
 /**
- * Reports a member that has started, and cannot join the quorum of the others because of a broken path. The finding
- * about that path is only a warning while the others have a quorum, but a member that never serves is critical.
+ * Reports a member that has started, and cannot join the quorum of the others because of a broken path. It is critical, and so raises the finding about that path.
  */
 function judgeCutOff(evidence: ClusterEvidence, down: DownMember): Verdict<CauseId> | undefined {
   const { dismissed } = checkAgainstCluster(evidence, down.data !== 'empty');
   if (!down.isRunning || !evidence.quorumRead.known || dismissed.every(({ isOutdated }) => isOutdated)) {
     return undefined;
   }
-  const paths = judgePeerPaths(evidence).filter(({ severity }) => isProblem(severity));
-  const [first] = paths;
-  return (
-    first && {
-      ...describeCause('no-quorum', nameOf(down)),
-      link: 'member',
-      title: `${nameOf(down)} does not serve: ${first.title}`,
-      why: describeImpact(evidence, down, true),
-      evidence: paths.flatMap((path) => path.evidence),
-      ...joinAdvice(...paths),
-    }
-  );
+  return listBrokenPaths(evidence).every(({ member }) => member.isLearner)
+    ? undefined
+    : {
+        ...describeCause('no-quorum', nameOf(down)),
+        link: 'member',
+        title: `${nameOf(down)} does not serve: it is cut off from the other members`,
+        why: describeImpact(evidence, down, true),
+        evidence: describeRepeatedError(evidence),
+        next: repairPathFirst,
+      };
 }
 
 /** Without a quorum, etcdctl cannot show the member list. */

@@ -19,6 +19,7 @@ import {
 import { isProblem } from '../../../../source/triage/result/severity.js';
 import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { printGuide } from '../../../support/printed-plans.js';
+import { withHiddenVoter } from '../../../support/repair/diagnoses.js';
 import { listWords } from '../../../support/repair/outline.js';
 import {
   clusterId,
@@ -27,12 +28,11 @@ import {
   memberId,
   memberOf,
   membersOf,
-  probedAtMs,
   silentMember,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
 import { diagnoseEvidence } from '../../../support/triage/diagnosis.js';
-import { flatten, hostIn, type MemberHost, withLocal } from '../../../support/triage/local.js';
+import { hostIn, type MemberHost, withLocal } from '../../../support/triage/local.js';
 import { splitOf } from '../../../support/triage/split-evidence.js';
 import {
   aloneAndDown,
@@ -189,10 +189,7 @@ test('a lost quorum and a damaged only copy need a choice, and starting the othe
 });
 
 test('no new cluster is made next to a quorum, a second cluster or a broken peer path', async () => {
-  const fault = { step: 'tcp', otherPort: 22 } as const;
-  const broken = [{ name: 'm2', url: peerUrlOf(2), isLearner: false, fault, seenAtMs: probedAtMs }];
-  const { start } = flatten(withStartCause(quorumLost));
-  const hidden = withLocal({ ...quorumLost, start: start && { ...start, paths: { broken, proven: [] } } });
+  const hidden = withHiddenVoter(quorumLost);
   assert.equal(await ask(hidden), undefined);
   assert.deepEqual(await ask(hidden, { isNewCluster: true }), { options: ['triage'] });
   assert.deepEqual(await ask(hidden, { backup: '/b.db' }), { options: ['triage'] });

@@ -7,7 +7,12 @@ import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import { findLocal } from '../../../../source/triage/evidence/host/own-member.js';
-import type { OwnCalls, PathFault, PeerPaths } from '../../../../source/triage/evidence/peers/evidence.js';
+import type {
+  OwnCalls,
+  PeerAnswer,
+  PeerRow,
+  PeerTable,
+} from '../../../../source/triage/evidence/peers/evidence.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
 import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import {
@@ -28,12 +33,12 @@ import {
   memberId,
   memberOf,
   observed,
-  probedAtMs,
   silentMember,
   unstartedMember,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
 import { withLocal } from '../../../support/triage/local.js';
+import { answering, blockedRow, rowOf } from '../../../support/triage/peer-table.js';
 import {
   aloneAndDown,
   downWithQuorum,
@@ -48,23 +53,15 @@ function find(evidence: ClusterEvidence, wanted: string) {
   return finding && { ...finding, steps: nextText(finding, noCommandFlags) };
 }
 
-function withPaths(evidence: ClusterEvidence, paths: Partial<PeerPaths>): ClusterEvidence {
+function withPaths(evidence: ClusterEvidence, paths: Partial<PeerTable>): ClusterEvidence {
   const start = findLocal(evidence)?.start ?? findLocal(withStartCause(evidence))?.start;
   return withLocal({
     ...evidence,
-    start: start && { ...start, paths: { broken: [], proven: [], ...paths } },
+    start: start && { ...start, peers: { rows: [], ...paths } },
   });
 }
 
-const breakPaths = (fault: PathFault, ...ordinals: readonly number[]) => ({
-  broken: ordinals.map((each) => ({
-    name: `m${each}`,
-    url: peerUrlOf(each),
-    isLearner: false,
-    fault,
-    seenAtMs: probedAtMs,
-  })),
-});
+const block = (...ordinals: readonly number[]) => ({ rows: ordinals.map(blockedRow) });
 
 const learnerOf = (ordinal: number): MemberEvidence => ({ ...unstartedMember(ordinal), isLearner: true });
 const second = withStatus(2, { leader: memberId(2) });
@@ -79,7 +76,6 @@ const rejected: OwnCalls = {
   isRejected: true,
   isReached: false,
 };
-const blocked = { step: 'tcp', otherPort: 2379 } as const;
 
 const join = async (evidence: ClusterEvidence, joinUrl?: string) =>
   findMemberRemedy(problemOf('any', { link: 'member' }), diagnosisOf(evidence, choosing({ joinUrl })));
@@ -138,11 +134,11 @@ test('a master that has run is not told to reset its host', () => {
 });
 
 test('a join is refused only if no voter can be called', async () => {
-  assert.match(toRefusal(await join(withPaths(wiped, breakPaths(blocked, 2, 3)))).reason, /m2 and m3/u);
-  assert.equal(find(withPaths(joining, breakPaths(blocked, 2)), 'empty-directory'), undefined);
+  assert.match(toRefusal(await join(withPaths(wiped, block(2, 3)))).reason, /m2 and m3/u);
+  assert.equal(find(withPaths(joining, block(2)), 'empty-directory'), undefined);
   const unproven = [
-    breakPaths(blocked, 2),
-    breakPaths({ step: 'name' }, 2, 3),
+    block(2),
+    { rows: [2, 3].map((each) => rowOf(each, { kind: 'unknown-name', isFinal: false })) },
     { calls: { ...rejected, isRejected: false } },
   ];
   for (const paths of unproven) {
@@ -152,29 +148,28 @@ test('a join is refused only if no voter can be called', async () => {
 });
 
 test('the plan of a join says what was not tested', async () => {
-  const describe = async (paths: Partial<PeerPaths>) =>
+  const describe = async (paths: Partial<PeerTable>) =>
     String(toRemedy(await join(withPaths(wiped, paths))).cautions);
   assert.match(await describe({}), /^Not tested/u);
-  assert.match(await describe({ proven: ['m2'] }), /of m2\. Not tested: the way back/u);
+  assert.match(await describe({ rows: [rowOf(2)] }), /of m2\. Not tested: the way back/u);
   const calls = { ...rejected, isRejected: false };
-  assert.match(await describe({ proven: ['m2'], calls }), /10\.0\.2\.15 gets no response/u);
+  assert.match(await describe({ rows: [rowOf(2)], calls }), /10\.0\.2\.15 gets no response/u);
 });
 
 test('a learner is to be promoted only if its address may be right', () => {
-  const stepsWith = (unreached: PeerPaths['unreached'] = []) => {
+  const stepsWith = (answer: PeerAnswer, more: Partial<PeerRow> = {}) => {
     const hostChecks = {
       services: observed({ running: [], causes: [] }),
-      paths: { broken: [], proven: [], unreached },
+      peers: { rows: [rowOf(learnerOf(2), answer, more)] },
     };
     const evidence = clusterOf([memberOf(1), learnerOf(2)], { host: hostOf(), hostChecks });
     return find(evidence, 'member-never-started')?.steps ?? '';
   };
-  assert.match(stepsWith(), /member promote/u);
-  for (const caller of [undefined, '10.0.0.9']) {
-    assert.match(
-      stepsWith([{ url: peerUrlOf(2), isSilent: caller === undefined, caller }]),
-      /^(?!.*promote).*member remove/u,
-    );
+  assert.match(stepsWith({ kind: 'refused' }), /member promote/u);
+  const refusal = { by: 'this-host', reason: 'address' } as const;
+  const calls = { source: '10.0.0.9', isOtherSource: true, refusal, count: 1, line: '' };
+  for (const steps of [stepsWith({ kind: 'silent' }), stepsWith({ kind: 'refused' }, { rejected: calls })]) {
+    assert.match(steps, /^(?!.*promote).*member remove/u);
   }
 });
 
@@ -227,7 +222,11 @@ test('a proxy between the peers is named with its place, and all members are exe
     exemptions: 'no_proxy',
     place: '/etc/etcd.env:3',
   };
-  const paths = breakPaths({ step: 'dial', line: 'proxyconnect tcp: refused', proxy }, 2, 3);
+  const paths = {
+    rows: [2, 3].map((each) =>
+      rowOf(each, answering, { dialError: { line: 'proxyconnect tcp: refused', proxy } }),
+    ),
+  };
   const finding = find(withPaths(downWithQuorum, paths), 'peer-dial-fails');
   assert.match(formatFacts(finding?.evidence), /HTTPS_PROXY=proxy:3128 .*\/etc\/etcd\.env:3/u);
   assert.match(finding?.steps ?? '', /10\.0\.0\.241,10\.0\.0\.242,10\.0\.0\.243 to no_proxy.*daemon-reload/u);

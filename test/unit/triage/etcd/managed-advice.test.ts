@@ -11,6 +11,7 @@ import { printGuide } from '../../../support/printed-plans.js';
 import { hostOf, silentMember } from '../../../support/triage/cluster-evidence.js';
 import { exampleClusters } from '../../../support/triage/example-clusters.js';
 import { flatten, hostIn, withLocal } from '../../../support/triage/local.js';
+import { rowOf } from '../../../support/triage/peer-table.js';
 import {
   aloneAndDown,
   downWithQuorum,
@@ -144,7 +145,10 @@ test('k0s: a member that does not serve has lost its quorum if the open peer por
         silentMember(at + 1, at === 0 ? 'timeout' : 'not-asked'),
       ),
       host: { ...host, isListening: true },
-      start: { ...start, paths: { broken: [], proven: [], closed } },
+      start: {
+        ...start,
+        peers: { rows: closed.map((name) => rowOf(Number(name.slice(1)), { kind: 'refused' })) },
+      },
     });
     const findings = judgeCluster(changeHost(evidence, { installation: { kind: 'k0s' } }));
     const problems = findings.filter(({ severity }) => severity === 'critical' || severity === 'warning');

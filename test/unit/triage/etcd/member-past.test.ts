@@ -22,6 +22,7 @@ import {
 import { classify } from '../../../support/repair/outline.js';
 import { silentMember, unstartedMember, withStatus } from '../../../support/triage/cluster-evidence.js';
 import { hostIn, withLocal } from '../../../support/triage/local.js';
+import { rowOf } from '../../../support/triage/peer-table.js';
 import { withStartCause } from '../../../support/triage/start-causes.js';
 import { test } from '../../../support/untimed-test.js';
 
@@ -53,11 +54,7 @@ function emptyAmong(
     }),
   );
   return withStart(withEtcd(withData({ ...quorumLost, members }, undefined), { settings }), {
-    paths: {
-      broken: [],
-      proven: [],
-      lists: lists.map((list, index) => ({ peerUrls: [peerUrlOf(index + 2)], members: list })),
-    },
+    peers: { rows: lists.map((list, index) => rowOf(index + 2, { kind: 'member', members: list })) },
   });
 }
 
@@ -128,7 +125,7 @@ test('different lists are blamed on the first start only if no side has had a le
   const advise = (members: readonly MemberEvidence[], revision = 1) =>
     printAdvice(
       withStart(withData(allDown, { revision, members: listOf(1, 2) }), {
-        paths: { broken: [], proven: [], lists: [{ peerUrls: [peerUrlOf(2)], members }] },
+        peers: { rows: [rowOf(2, { kind: 'other-cluster', clusterId: 1n, members })] },
       }),
     );
   assert.match(advise(listOf(1, 2, 3)), /first start/u);

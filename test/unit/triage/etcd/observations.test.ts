@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import type { PathFault } from '../../../../source/triage/evidence/peers/evidence.js';
 import { worstSeverity } from '../../../../source/triage/result/severity.js';
 import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import {
@@ -14,7 +13,6 @@ import {
   probedAtMs,
   silentMember,
   unstartedMember,
-  withMetrics,
 } from '../../../support/triage/cluster-evidence.js';
 import type { EvidenceChange } from '../../../support/triage/local.js';
 
@@ -93,54 +91,4 @@ test('two voters raise no alarm between two joins', () => {
     );
   };
   assert.deepEqual([judge([memberId(2).toString(16)]), judge([])], ['ok', 'warning']);
-});
-
-function judgePath(fault: PathFault, first: ClusterEvidence['members'][number], more: EvidenceChange = {}) {
-  const broken = [{ name: 'm2', url: 'https://m2:2380', isLearner: false, fault, seenAtMs: probedAtMs }];
-  const hostChecks = { services: observed({ running: [], causes: [] }), paths: { broken, proven: ['m3'] } };
-  return listCodes(
-    clusterOf([first, withMetrics(2), withMetrics(3)], { host: hostOf(), hostChecks, ...more }),
-    'peer-paths',
-  );
-}
-
-test('a name that only etcd’s container resolves raises no alarm while etcd is connected', () => {
-  const page = { cutOff: [memberId(2).toString(16)] };
-  assert.deepEqual(judgePath({ step: 'name' }, withMetrics(1)), ['peer-paths-unknown']);
-  assert.deepEqual(judgePath({ step: 'name' }, withMetrics(1, page, { ms: 1_000, page })), [
-    'peer-name-unresolved',
-  ]);
-});
-
-test('a peer port without callers is no fault of a member that has just started', () => {
-  const fault = { step: 'inbound', reason: 'no-callers' } as const;
-  assert.deepEqual(judgePath(fault, withMetrics(1)), ['own-peer-port-closed']);
-  assert.deepEqual(judgePath(fault, withMetrics(1, { startedAtSeconds: probedAtMs / 1000 - 2 })), [
-    'peer-paths-unknown',
-  ]);
-});
-
-test('a missing listener of this host comes before the closed peer ports of the others', () => {
-  const faults = [
-    { step: 'tcp', otherPort: 2379 },
-    { step: 'inbound', reason: 'not-listening' },
-  ] as const;
-  const broken = faults.map((fault, index) => {
-    const name = `m${2 - index}`;
-    return { name, url: `https://${name}:2380`, isLearner: false, fault, seenAtMs: probedAtMs };
-  });
-  const hostChecks = { services: observed({ running: [], causes: [] }), paths: { broken, proven: [] } };
-  assert.deepEqual(judgePath(faults[0], withMetrics(1), { hostChecks }), [
-    'own-peer-port-closed',
-    'peer-port-blocked',
-  ]);
-});
-
-test('the flags of a member that has stopped during the check are not blamed for its closed peer port', () => {
-  const judge = (reason: 'timeout' | 'unreachable') =>
-    judgePath({ step: 'inbound', reason: 'not-listening' }, withMetrics(1), {
-      memberReads: [{ id: memberId(1), result: { known: false, why: { reason, message: '' } } }],
-    });
-  assert.deepEqual(judge('timeout'), ['own-peer-port-closed']);
-  assert.deepEqual(judge('unreachable'), ['peer-paths-unknown']);
 });

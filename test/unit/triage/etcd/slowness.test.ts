@@ -33,6 +33,7 @@ import {
   withHostLoad,
 } from '../../../support/triage/load-evidence.js';
 import { flatten, hostIn, withLocal } from '../../../support/triage/local.js';
+import { rowOf } from '../../../support/triage/peer-table.js';
 import { downWithQuorum, staleDatabase, withStartCause } from '../../../support/triage/start-causes.js';
 import { stepsText } from '../../../support/triage/steps-text.js';
 
@@ -229,9 +230,8 @@ test('a shortage is not the headline of a member that has a fault of its own', (
   assert.equal(listCodes(evidence)[0], 'critical cpu-shortage');
   assert.equal(listCodes(withStartCause(evidence, staleDatabase))[0], 'critical stale-database');
   const { start = assert.fail() } = flatten(withStartCause(evidence));
-  const fault = { step: 'scheme', served: 'http' } as const;
-  const broken = [{ name: 'm2', url: 'https://m2:2380', isLearner: false, fault, seenAtMs: probedAtMs }];
-  const codes = listCodes(withLocal({ ...evidence, start: { ...start, paths: { broken, proven: [] } } }));
+  const peers = { rows: [rowOf(2, { kind: 'other-scheme', served: 'http' })] };
+  const codes = listCodes(withLocal({ ...evidence, start: { ...start, peers } }));
   assert.ok(
     codes.includes('warning peer-urls-outdated') && !codes.includes('critical cpu-shortage'),
     codes.join(),

@@ -54,6 +54,7 @@ import {
   observed,
   silentMember,
 } from '../../../support/triage/cluster-evidence.js';
+import { rowOf } from '../../../support/triage/peer-table.js';
 import { aloneAndDown, staleDatabase, withStartCause } from '../../../support/triage/start-causes.js';
 import { test } from '../../../support/untimed-test.js';
 
@@ -164,11 +165,13 @@ test('restarts are consequences of the upgrade, and neither triage nor repair ch
 });
 
 test('a member that the upgrade stops between two probes is a consequence too', async () => {
-  const fault = { step: 'inbound', reason: 'not-listening' } as const;
-  const broken = [{ name: 'm1', url: 'https://10.0.0.1:2380', isLearner: false, fault, seenAtMs: nowMs }];
+  const own = { url: 'https://10.0.0.1:2380', closure: 'not-listening' } as const;
   const etcd = clusterOf(membersOf(3), {
     host: hostOf(),
-    hostChecks: { services: observed({ running: [], causes: [] }), paths: { broken, proven: ['m2', 'm3'] } },
+    hostChecks: {
+      services: observed({ running: [], causes: [] }),
+      peers: { own, rows: [rowOf(2), rowOf(3)] },
+    },
     memberReads: [{ id: memberId(1), result: buildProbeFailure('timeout', '') }],
   });
   const { headline, consequences } = await diagnoseWith(etcd, newKubelet);

@@ -284,7 +284,7 @@ const flagMessages = {
   'peers-unreachable': {
     texts: ['cannot fetch cluster info from peer urls'],
     requires: ['same-settings'],
-    title: 'it wants to join, and no peer responds',
+    title: 'it wants to join, and gets no member list',
     concerns: 'configuration',
   },
   'initial-cluster': {

@@ -4,9 +4,10 @@ import { type AddressInfo, createServer } from 'node:net';
 import type { TestContext } from 'node:test';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import type { Member } from '../../../../../source/triage/collect/configuration/member.js';
-import { findRejectedCallers } from '../../../../../source/triage/collect/peers/dial-errors.js';
 import { probeOutboundPath } from '../../../../../source/triage/collect/peers/outbound-path.js';
+import { findRejectedCalls, readLastRun } from '../../../../../source/triage/collect/peers/peer-log.js';
 import { findPeerProxy } from '../../../../../source/triage/collect/peers/proxy-variables.js';
+import type { PeerAnswer } from '../../../../../source/triage/evidence/peers/evidence.js';
 import { createAuthority } from '../../../../support/etcd/certificates.js';
 import { createHostTree, kubeadmManifest } from '../../../../support/hosts/host-tree.js';
 import { staticPod } from '../../../../support/repair/diagnoses.js';
@@ -23,7 +24,7 @@ async function listen(t: TestContext): Promise<string> {
 test('closed connections prove a rejection only if the certificate lacks the address of the calls', async (t) => {
   const [url, authority] = [await listen(t), await createAuthority()];
   t.after(() => authority.remove());
-  const closed = { url, isConnected: true, outcome: 'ECONNRESET' };
+  const closed = { url, answer: { kind: 'hangs-up' } as PeerAnswer };
   const probe = async (hosts: readonly string[], calls = [closed], settings = new Map<string, string>()) => {
     const cert = Buffer.from((await authority.issue({ commonName: 'm1', hosts })).certificate);
     const options = { tls: { ca: undefined, cert, key: undefined }, timeoutMs: 1_000 };
@@ -34,14 +35,14 @@ test('closed connections prove a rejection only if the certificate lacks the add
   assert.deepEqual(await probe(['m1']), { ...calls, isRejected: true });
   const unproven = [
     await probe(['127.0.0.1']),
-    await probe(['m1'], [closed, { ...closed, outcome: 'timeout' }]),
+    await probe(['m1'], [closed, { url, answer: { kind: 'stalls', losesLargePackets: false } }]),
     await probe(['m1'], [closed], new Map([['peer-client-cert-file', '/client.crt']])),
     await probe(['m1'], [closed], new Map([['feature-gates', 'SetMemberLocalAddr=true']])),
   ];
   for (const each of unproven) {
     assert.deepEqual(each, { ...calls, isRejected: false });
   }
-  assert.equal(await probe(['m1'], [{ ...closed, isConnected: false }]), undefined);
+  assert.equal(await probe(['m1'], [{ url, answer: { kind: 'refused' } }]), undefined);
 });
 
 test('the log shows from where a member calls whose certificate is for another address', async (t) => {
@@ -59,10 +60,12 @@ test('the log shows from where a member calls whose certificate is for another a
     [`/var/log/pods/kube-system_etcd-m1_${'0'.repeat(32)}/etcd/0.log`]: `${new Date(probedAtMs).toISOString()} stderr F ${line}\n`,
   });
   const { etcd = assert.fail() } = hostOf(staticPod);
-  const find = (nowMs: number) =>
-    findRejectedCallers(machineHostFiles(tree.root), etcd, ['10.0.2.1', '10.0.2.15'], nowMs);
-  assert.deepEqual(await find(probedAtMs), new Map([['10.0.2.15', '10.0.0.9']]));
-  assert.deepEqual(await find(probedAtMs + 3_600_000), new Map());
+  const entries = await readLastRun(machineHostFiles(tree.root), etcd);
+  const find = (address: string, ageMs: number, isJoining = true) =>
+    findRejectedCalls(entries, { hosts: [address], isJoining }, [], probedAtMs + ageMs)?.source;
+  assert.deepEqual([find('10.0.2.15', 60_000), find('10.0.2.1', 0)], ['10.0.0.9', undefined]);
+  // A member that runs calls ten times a second.
+  assert.deepEqual([find('10.0.2.15', 3_600_000), find('10.0.2.15', 60_000, false)], [undefined, undefined]);
 });
 
 test('the proxy of a peer URL follows its scheme, and is shown without its password', async () => {

@@ -34,8 +34,8 @@ test('a peer port gives its cluster, its members and its revision', async (t) =>
 test('a failed request to a peer port says whether it was connected', async (t) => {
   const ask = async (listener: RequestListener, signal?: AbortSignal) =>
     requestPeerCluster((await serve(t, listener)).url, { ...options, signal });
-  const failed = { isConnected: true, outcome: 'failed' };
-  assert.deepEqual(await ask((_, response) => response.writeHead(500).end()), failed);
+  const failed = { isConnected: true, outcome: 'failed', status: 200 };
+  assert.deepEqual(await ask((_, response) => response.writeHead(500).end()), { ...failed, status: 500 });
   assert.deepEqual(await ask(({ socket }, response) => response.write('[', () => socket.end())), failed);
   assert.deepEqual(await ask(({ socket }) => socket.destroy()), { isConnected: true, outcome: 'ECONNRESET' });
   const late = new AbortController();

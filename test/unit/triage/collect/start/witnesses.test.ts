@@ -12,15 +12,17 @@ import { examineStart } from '../../../../../source/triage/collect/start/examine
 import type { ClusterEvidence } from '../../../../../source/triage/evidence/cluster/evidence.js';
 import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
 import { findLocal } from '../../../../../source/triage/evidence/host/own-member.js';
-import type { PeerPaths } from '../../../../../source/triage/evidence/peers/evidence.js';
+import type { PeerTable } from '../../../../../source/triage/evidence/peers/evidence.js';
 import { listNewFacts } from '../../../../../source/triage/result/abridge.js';
+import { joinJudgements } from '../../../../../source/triage/rules/join-judgements.js';
 import { judgeCluster } from '../../../../../source/triage/rules/judge-etcd.js';
 import { createAuthority } from '../../../../support/etcd/certificates.js';
 import { tree } from '../../../../support/hosts/searching.js';
 import { problemOf } from '../../../../support/repair/diagnoses.js';
-import { hostOf, probedAtMs, silentMember } from '../../../../support/triage/cluster-evidence.js';
+import { hostOf, memberOf, probedAtMs, silentMember } from '../../../../support/triage/cluster-evidence.js';
 import { withLocal } from '../../../../support/triage/local.js';
 import { installJournal, realLines } from '../../../../support/triage/logs/host-logs.js';
+import { blockedRow, rowOf } from '../../../../support/triage/peer-table.js';
 import { aloneAndDown, downWithQuorum } from '../../../../support/triage/start-causes.js';
 import { stepsText } from '../../../../support/triage/steps-text.js';
 import { test } from '../../../../support/untimed-test.js';
@@ -53,18 +55,18 @@ interface State {
   /** The unit was edited after the last run. */
   readonly isEdited?: boolean;
   readonly needsReload?: boolean;
-  readonly paths?: PeerPaths;
   /** More lines of the unit, and files that are written at the same time. */
   readonly settings?: string;
   readonly files?: Readonly<Record<string, string>>;
   /** The files were written after the last run, and the unit and the program before it. */
   readonly isCorrected?: boolean;
+  readonly peers?: PeerTable;
 }
 
 const plain = '/usr/bin/etcd --data-dir=/var/lib/etcd --advertise-client-urls=http://127.0.0.1:2';
 
 async function judge(t: TestContext, state: State) {
-  const { runs, cluster = downWithQuorum, isRunning = false, command = plain, needsReload, paths } = state;
+  const { runs, cluster = downWithQuorum, isRunning = false, command = plain, needsReload, peers } = state;
   const host = await tree(t, {
     [unit]: `[Service]\nEnvironment=ETCD_NAME=m1\nExecStart=${command}\n${state.settings ?? ''}\n`,
     '/etc/etcd/ca.crt': authority.certificate,
@@ -85,13 +87,14 @@ async function judge(t: TestContext, state: State) {
   const files = machineHostFiles(host.root);
   const etcd = { ...((await findMember(files)) ?? assert.fail()), needsReload };
   const examined = await examineStart(files, etcd, nowMs, { isThorough: false, signal: t.signal });
-  const findings = judgeCluster(
+  const judged = judgeCluster(
     withLocal({
       ...cluster,
       host: { ...hostOf({ needsReload }), stored: findLocal(cluster)?.stored, isListening: isRunning },
-      start: { ...examined, paths, isThorough: true, examinedAtMs: probedAtMs },
+      start: { ...examined, peers, isThorough: true, examinedAtMs: probedAtMs },
     }),
   );
+  const { findings } = joinJudgements({ findings: judged, chain: [] }, undefined);
   const problems = findings.filter(({ severity }) => severity === 'critical' || severity === 'warning');
   return {
     codes: problems.map(({ code }) => code),
@@ -117,27 +120,21 @@ test('a member does not wait for a quorum that responds: the cause is unknown, a
 });
 
 test('a member that waits behind a broken path is critical, and has the cause and the steps of that path', async (t) => {
-  const block = (name: string, isLearner = false) =>
-    ({
-      name,
-      url: `http://${name}:2380`,
-      isLearner,
-      fault: { step: 'tcp', otherPort: 2379 },
-      seenAtMs: 0,
-    }) as const;
   const state = { runs: [[started, waiting]], isRunning: true };
   const { first, codes, commands } = await judge(t, {
     ...state,
-    paths: { broken: [block('m2'), block('m3')], proven: [] },
+    peers: { rows: [blockedRow(2), blockedRow(3)] },
   });
-  // Scripts know this code and severity from 0.3.0.
-  assert.deepEqual([first?.code, first?.severity, commands], ['no-quorum', 'critical', []]);
-  assert.match(first?.title ?? '', /^m1 does not serve: .*cannot reach m2 and m3 on port 2380/u);
+  assert.deepEqual([first?.code, first?.severity, commands], ['peer-port-blocked', 'critical', []]);
+  assert.match(first?.title ?? '', /cannot reach m2 and m3 on port 2380/u);
   assert.match(JSON.stringify(first?.next), /open TCP port 2380/iu);
-  assert.ok(codes.includes('peer-port-blocked'));
+  // Scripts know this code from 0.3.0.
+  assert.ok(codes.includes('no-quorum'));
+  const learner = memberOf(4, { isLearner: true });
   const toLearner = await judge(t, {
     ...state,
-    paths: { broken: [block('m4', true)], proven: ['m2', 'm3'] },
+    cluster: { ...downWithQuorum, members: [...downWithQuorum.members, learner] },
+    peers: { rows: [rowOf(2), rowOf(3), blockedRow(learner)] },
   });
   assert.equal(toLearner.first?.code, 'unknown-failure');
 });
@@ -169,13 +166,13 @@ test('a start timeout of a member that only waits for its peers is told, and is 
 test('an error about a certificate does not blame a host whose certificate is valid', async (t) => {
   const tls = `${plain} --listen-peer-urls=https://127.0.0.1:1 --peer-cert-file=/etc/etcd/peer.crt --peer-key-file=/etc/etcd/peer.key --peer-trusted-ca-file=/etc/etcd/ca.crt`;
   const runs = [[started, zap('warn', 'rejected connection on peer endpoint', wrongName), waiting]];
-  const fault = { step: 'certificate', error: 'ERR_TLS_CERT_ALTNAME_INVALID' } as const;
-  const broken = ['m2', 'm3'].map((name) => ({ name, url: '', isLearner: false, fault, seenAtMs: 0 }));
-  const state = { runs, isRunning: true, command: tls, paths: { broken, proven: [] } };
+  const refusal = { by: 'this-host', reason: 'address' } as const;
+  const rows = [2, 3].map((ordinal) => rowOf(ordinal, { kind: 'tls-fails', refusal, detail: '' }));
+  const state = { runs, isRunning: true, command: tls, peers: { rows } };
   const { codes, commands } = await judge(t, { ...state, cluster: withoutQuorum });
   assert.deepEqual([codes[0], commands], ['peer-certificate-refused', []]);
-  // The others accept each other, so this host is the odd one.
-  assert.equal((await judge(t, state)).codes[0], 'certificate-names');
+  // The table knows whose certificate is refused. The log line does not, and stays as a consequence.
+  assert.deepEqual((await judge(t, state)).codes, ['peer-certificate-refused', 'certificate-names']);
 });
 
 test('an abridged error keeps the clause that its parentheses belong to', () => {

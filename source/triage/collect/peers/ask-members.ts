@@ -1,0 +1,147 @@
+/** Asks the listed URLs of the members, and looks further where one accepts no connection. */
+
+import { minuteMs } from '../../../base/text/quantities.js';
+import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
+import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
+import { listConfigured } from '../../../etcd/connect/members/merge-members.js';
+import type { KnownMember } from '../../../etcd/distributions/known-members.js';
+import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
+import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { findDownMember } from '../../evidence/host/down-member.js';
+import { isUnconnected } from '../../evidence/peers/answers.js';
+import type { OwnRow, PeerAnswer, PeerRow, PeerTable } from '../../evidence/peers/evidence.js';
+import type { Member } from '../configuration/member.js';
+import { askPeer, type PeerQuestion } from './ask-peer.js';
+import { findHostSign, sshPort } from './host-signs.js';
+import { isConnectedTo, type LiveConnections } from './live-connections.js';
+import { explainClosure } from './own-port.js';
+import type { Peer, PeerAddress } from './peer-address.js';
+
+/** etcd logs each rejected connection, and sshd each connection. So such a probe is not repeated for this long. */
+const loggedAgeMaxMs = 5 * minuteMs;
+
+export interface Survey {
+  readonly evidence: ClusterEvidence;
+  readonly setup: Member;
+  readonly question: PeerQuestion;
+  readonly peers: readonly Peer[];
+}
+
+const toKnown = ({ id, name, isLearner, peerUrls, clientUrls }: KnownMember): KnownMember => ({
+  id,
+  name,
+  isLearner,
+  peerUrls,
+  clientUrls,
+});
+
+export async function askMember(
+  survey: Survey,
+  peer: Peer,
+  live: LiveConnections | undefined,
+  earlier: PeerTable | undefined,
+): Promise<{ readonly peer: Peer; readonly row: PeerRow }> {
+  const { evidence, question } = survey;
+  const { member, places } = peer;
+  const before = earlier?.rows.find(
+    ({ url, askedAtMs }) => member.peerUrls.includes(url) && evidence.probedAtMs - askedAtMs < loggedAgeMaxMs,
+  );
+  const common = { member: toKnown(member), askedAtMs: evidence.probedAtMs };
+  const connected = places.find((place) => live !== undefined && isConnectedTo(place, live));
+  if (connected?.url.startsWith('https:') === true && !question.canHandshake) {
+    return { peer, row: { ...common, url: connected.url, answer: { kind: 'untested' } } };
+  }
+  if (
+    connected !== undefined &&
+    before !== undefined &&
+    /^(?:tls-fails|hangs-up)$/u.test(before.answer.kind)
+  ) {
+    return { peer, row: { ...common, url: before.url, answer: before.answer, askedAtMs: before.askedAtMs } };
+  }
+  const asked = await askBestUrl(
+    places.map(({ url }) => url),
+    question,
+  );
+  if (!isUnconnected(asked.answer)) {
+    return { peer, row: { ...common, ...asked } };
+  }
+  const hasSshSign =
+    asked.answer.kind === 'silent' && before?.sign?.kind === 'port' && before.sign.port === sshPort;
+  const [movedTo, sign] = await Promise.all([
+    findMove(survey, member),
+    hasSshSign ? before.sign : findHostSign(member, asked.answer),
+  ]);
+  return {
+    peer,
+    row: { ...common, ...asked, movedTo, sign, ...(hasSshSign && { askedAtMs: before.askedAtMs }) },
+  };
+}
+
+async function askBestUrl(
+  urls: readonly string[],
+  question: PeerQuestion,
+): Promise<Pick<PeerRow, 'url' | 'answer'>> {
+  const rank = (answer: PeerAnswer): number =>
+    Number(answer.kind !== 'member') + Number(isUnconnected(answer));
+  const all = await Promise.all(urls.map(async (url) => ({ url, answer: await askPeer(url, question) })));
+  return all.reduce((best, each) => (rank(each.answer) < rank(best.answer) ? each : best));
+}
+
+export async function askOwnMember(
+  survey: Survey,
+  own: MemberEvidence,
+  place: PeerAddress,
+  live: LiveConnections | undefined,
+): Promise<OwnRow> {
+  if (live?.callers.length) {
+    return { url: place.url, isCalled: true };
+  }
+  const { evidence, setup, question, peers } = survey;
+  const urls = own.peerUrls.filter(parseEndpointUrl);
+  if (urls.length === 0 || peers.every(({ member }) => member.name === '')) {
+    return { url: place.url };
+  }
+  const asked = await askBestUrl(urls, question);
+  if (!isUnconnected(asked.answer)) {
+    return asked;
+  }
+  const [movedTo, closure] = await Promise.all([
+    findMove(survey, own),
+    explainClosure(evidence, setup, place).catch(() => undefined),
+  ]);
+  return { ...asked, movedTo, closure };
+}
+
+/** Checks whether the cluster answers at another URL that this host's settings have for the member. */
+async function findMove(
+  { setup, question }: Survey,
+  { name, peerUrls }: KnownMember,
+): Promise<string | undefined> {
+  const [url] = listConfigured(setup.etcd).find((each) => each.name === name)?.peerUrls ?? [];
+  if (
+    url === undefined ||
+    question.clusterId === undefined ||
+    isLoopbackUrl(url) ||
+    sharesUrl([url], peerUrls)
+  ) {
+    return undefined;
+  }
+  return (await askPeer(url, question)).kind === 'member' ? url : undefined;
+}
+
+/** etcd ignores `--initial-cluster` after its first start, so its other addresses matter only while it does not serve. */
+export function askUnlisted({ evidence, setup, question }: Survey): Promise<readonly PeerRow[]> {
+  const listed = evidence.members.flatMap(({ peerUrls }) => peerUrls);
+  const configured = findDownMember(evidence) === undefined ? [] : listConfigured(setup.etcd).slice(1);
+  const urls = configured
+    .flatMap(({ peerUrls }) => peerUrls)
+    .filter((url) => !sharesUrl([url], [...listed, ...setup.etcd.peerUrls]));
+  return Promise.all(
+    urls.map(async (url) => ({
+      member: undefined,
+      url,
+      answer: await askPeer(url, question),
+      askedAtMs: evidence.probedAtMs,
+    })),
+  );
+}

@@ -1,0 +1,114 @@
+/** Finds the connections that etcd itself has with its peers. Each member dials each other member. */
+
+import { isIP } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
+import type { PeerRow } from '../../evidence/peers/evidence.js';
+import { formatEnds, parseSockets, runSs, type Socket } from '../load/socket-counters.js';
+import type { Peer, PeerAddress } from './peer-address.js';
+
+/**
+ * The member that was dialled sends a link heartbeat every 1.7 s (etcd: rafthttp/stream.go). A connection stays
+ * established for minutes after its path has broken.
+ */
+const silenceMaxMs = 6_000;
+/** A connection that is rejected lasts for milliseconds. */
+const lastingMs = 250;
+
+export interface LiveConnections {
+  /** The other ends of the connections that this host has dialled. */
+  readonly outgoing: readonly Socket['remote'][];
+  /** The addresses that are connected to this host's peer ports. */
+  readonly callers: readonly string[];
+}
+
+export interface ConnectionWatch {
+  readonly first: LiveConnections;
+  /** Looks again. With `all`, only the connections count that were there both times. */
+  confirm(): Promise<{ readonly all: LiveConnections; readonly any: LiveConnections }>;
+}
+
+/** Undefined if the sockets cannot be listed. */
+export async function watchConnections(
+  peerPorts: readonly number[],
+  ownPorts: readonly number[],
+): Promise<ConnectionWatch | undefined> {
+  const list = async (): Promise<readonly Socket[] | undefined> => {
+    const output = await runSs(
+      '-tin',
+      [...peerPorts, ...ownPorts].map((port) => ({ port })),
+    );
+    return typeof output === 'string' ? parseSockets(output) : undefined;
+  };
+  const select = (sockets: readonly Socket[]): LiveConnections => ({
+    outgoing: sockets
+      .filter(({ remote, receivedAgoMs }) => peerPorts.includes(remote.port) && receivedAgoMs < silenceMaxMs)
+      .map(({ remote }) => remote),
+    callers: sockets
+      .filter(({ local, ackedAgoMs }) => ownPorts.includes(local.port) && ackedAgoMs < silenceMaxMs)
+      .map(({ remote }) => remote.host),
+  });
+  const first = await list();
+  const startMs = performance.now();
+  return (
+    first && {
+      first: select(first),
+      async confirm() {
+        await sleep(Math.max(0, startMs + lastingMs - performance.now()));
+        const second = (await list()) ?? first;
+        const known = new Set(first.map(({ local, remote }) => formatEnds(local, remote)));
+        const lasting = second.filter(({ local, remote }) => known.has(formatEnds(local, remote)));
+        return { all: select(lasting), any: select([...first, ...second]) };
+      },
+    }
+  );
+}
+
+/** A connection to an address of this host may belong to another member on this host. */
+export const isConnectedTo = (
+  { addresses, port, localAddress }: PeerAddress,
+  { outgoing }: LiveConnections,
+): boolean =>
+  localAddress === undefined &&
+  outgoing.some((remote) => remote.port === port && addresses.includes(remote.host));
+
+/**
+ * @param live the connections that have lasted, which prove a path
+ * @param seen all connections that were seen, whose absence is a fault
+ */
+export function readConnections(
+  peers: readonly Peer[],
+  { places, hosts }: Peer,
+  own: PeerAddress,
+  live: LiveConnections,
+  seen: LiveConnections,
+): Pick<PeerRow, 'hasConnection' | 'isCalling' | 'sharedAddress'> {
+  const allPlaces = peers.flatMap((each) => each.places);
+  const named = places.filter(({ url, host }) => isIP(host) === 0 && !isLoopbackUrl(url));
+  // etcd's container may resolve a name differently.
+  const mayResolveDifferently = live.outgoing.some(
+    ({ host, port }) =>
+      named.some((place) => place.port === port) &&
+      !allPlaces.some(({ addresses }) => addresses.includes(host)),
+  );
+  const isLocal = places.some(({ url, localAddress }) => isLoopbackUrl(url) || localAddress !== undefined);
+  const isCalling = live.callers.some((caller) => hosts.includes(caller));
+  // Behind NAT or a proxy, a member calls from an address that is not listed.
+  const hasUnknownCaller = seen.callers.some((caller) => !peers.some((each) => each.hosts.includes(caller)));
+  const isUnsure = hasUnknownCaller || seen.callers.some((caller) => hosts.includes(caller));
+  // A proxy that routes by name has one address for all members, but does not call.
+  const [sharedAddress] = named.flatMap((place) =>
+    [own, ...allPlaces]
+      .filter((other) => other.port === place.port && other.host !== place.host && !places.includes(other))
+      .flatMap((other) => other.addresses.filter((each) => place.addresses.includes(each)))
+      .filter((address) => address === own.localAddress || live.callers.includes(address)),
+  );
+  if (sharedAddress !== undefined && !mayResolveDifferently) {
+    return { sharedAddress };
+  }
+  const hasConnection = places.some((place) => isConnectedTo(place, live));
+  return {
+    hasConnection: isLocal || (mayResolveDifferently && !hasConnection) ? undefined : hasConnection,
+    isCalling: isCalling && !isLocal ? true : isUnsure ? undefined : false,
+  };
+}

@@ -1,0 +1,124 @@
+/** The title and the steps if two members refuse each other's peer certificates, or the source of each other's calls. */
+
+import { safeText } from '../../../base/text/safe-text.js';
+import { message, setting, type Text } from '../../../messages/message.js';
+import { onOtherHost } from '../../../messages/typed-command.js';
+import { namesOf } from '../../evidence/cluster/responding-members.js';
+import { findPeerTable, listReachedMembers } from '../../evidence/peers/answers.js';
+import { listBrokenPaths } from '../../evidence/peers/broken-paths.js';
+import type { CertificateRefusal } from '../../evidence/peers/evidence.js';
+import { listSteps } from '../../result/finding.js';
+import type { PathAdvice, Subject } from './path-subject.js';
+
+const trustedCa = setting('peer-trusted-ca-file');
+const certificate = setting('peer-cert-file');
+const allowedNames = message`${setting('peer-cert-allowed-cn')} or ${setting('peer-cert-allowed-hostname')}`;
+
+/** Two members that work together show that the third is the odd one. Undefined if no two are seen to work together. */
+function findOddSide({
+  evidence,
+  group,
+  hosts,
+  names,
+}: Subject): { readonly reason: string; readonly place: string } | undefined {
+  const broken = listBrokenPaths(evidence).map(({ member }) => member);
+  const working = listReachedMembers(evidence).filter((member) => !broken.includes(member));
+  if (working.length > 0) {
+    return { reason: `this host works with ${namesOf(working)}`, place: hosts };
+  }
+  return group.length > 1 && evidence.quorumRead.known
+    ? { reason: `${names} work with each other`, place: 'this host' }
+    : undefined;
+}
+
+export function adviseOnCertificates(subject: Subject, { by, reason }: CertificateRefusal): PathAdvice {
+  const { names, hosts, choose } = subject;
+  const isOwn = by === 'peer';
+  const refused = isOwn
+    ? 'the peer certificate of this host'
+    : `the peer ${choose('certificate', 'certificates')} of ${names}`;
+  const has = (one: string, several: string): string => (isOwn ? one : choose(one, several));
+  const refuser = (verb: string): string =>
+    isOwn ? `${names} ${choose(`does not`, `do not`)} ${verb}` : `this host does not ${verb}`;
+  const owner = isOwn ? 'this host' : hosts;
+  const odd = findOddSide(subject);
+  const onOddSide = (step: Text): Text =>
+    odd === undefined
+      ? message`on each host that differs, ${step}`
+      : message`${odd.reason}, so on ${odd.place}, ${step}`;
+  const reissue = (need: string): Text =>
+    message`on ${owner}, put a certificate ${need} into ${certificate}. etcd loads it without a restart`;
+  switch (reason) {
+    case 'authority':
+      return {
+        title: `${refuser('trust')} the CA of ${refused}`,
+        next: [
+          onOddSide(
+            message`put the CA of the other members into ${trustedCa}, and a certificate that it has signed into ${certificate}. A new CA with the old name is another CA`,
+          ),
+          'restart etcd where the CA file has changed, because it reads that file only at its start',
+        ],
+      };
+    case 'expired':
+      return {
+        title: `${refused} or ${has('its', 'their')} CA ${has('has', 'have')} expired`,
+        next: ['compare the clocks of the hosts', reissue('that is valid now')],
+      };
+    case 'address':
+      return {
+        title: `${refused} ${has('lacks its address', 'lack their addresses')}`,
+        next: reissue('whose SANs have the address of its peer URL'),
+      };
+    case 'usage':
+      return {
+        title: `${refused} ${has('is', 'are')} not valid for both serverAuth and clientAuth`,
+        next: reissue('with both key usages'),
+      };
+    case 'name':
+      return {
+        title: `${refuser('allow')} the name in ${refused}`,
+        next: message`${odd?.place === hosts ? message`${odd.reason}, so ${reissue('with an allowed name')}. Or ` : ''}correct ${allowedNames} on this host, and restart etcd. It must fit the certificates of all members`,
+      };
+    case 'missing':
+      return {
+        title: `${isOwn ? 'this host calls' : `${names} ${choose('calls', 'call')}`} without a peer certificate`,
+        next: message`on ${owner}, set ${certificate} and ${setting('peer-key-file')}, and restart etcd`,
+      };
+    case 'unknown':
+      return {
+        title: `${refuser('accept')} ${refused}`,
+        next: listSteps(
+          message`on ${hosts}, run ${onOtherHost('triage')}, which shows the reason from the other side`,
+          onOddSide(
+            message`check ${trustedCa}, ${allowedNames}, and the CA, dates, name and key usages of ${certificate}`,
+          ),
+        ),
+      };
+  }
+}
+
+const endTranslation = (address: string): Text =>
+  message`end the NAT between the members, or let them use a network without it. Or add ${address} to the SANs of the peer certificates (${certificate}), which etcd loads without a restart`;
+
+export const adviseOnSource = ({ names, choose }: Subject, source: string): PathAdvice => ({
+  title: `the calls of ${names} arrive from ${safeText(source)}, a source address that ${choose('its certificate lacks', 'their certificates lack')}`,
+  next: message`etcd rejects such calls. If ${safeText(source)} is a gateway, ${endTranslation(safeText(source))}`,
+});
+
+export function adviseOnHangUp({ evidence, names, hosts, choose }: Subject): PathAdvice {
+  const calls = findPeerTable(evidence)?.calls;
+  const hangs = `${names} ${choose('hangs', 'hang')} up after the TLS handshake`;
+  if (calls?.isRejected === true) {
+    return {
+      title: `${hangs}: the peer certificate of this host lacks its source address ${calls.source}`,
+      next: message`add ${calls.source} to the SANs of ${certificate}, or route the calls so that they come from ${calls.advertised}`,
+    };
+  }
+  return {
+    title: `${hangs}, as etcd does if a certificate lacks the source address of the call`,
+    next: [
+      message`on ${hosts}, run ${onOtherHost('triage')}, which shows the source address that arrives there`,
+      message`if it is another address than this host’s, ${endTranslation('that address')}`,
+    ],
+  };
+}
