@@ -112,8 +112,9 @@ async function askPeerPort(search: Search, url: FlagUrl): Promise<AddressHolder 
   const place = formatAddress(url);
   if (stored?.clusterId !== undefined && stored.clusterId !== cluster.clusterId) {
     const reason = `a member of another cluster, ${hexId(cluster.clusterId)}, responds at ${place}`;
-    // A rescue gives the original of a clone another cluster id, and keeps its name.
-    return { kind: isNamesake ? 'server' : 'stranger', reason };
+    // It may be the rescued original of a clone. Triage can also take it for this host's cluster, so that a move would
+    // change its member list.
+    return { kind: 'server', reason };
   }
   if (responder === undefined) {
     return { kind: 'server', reason: `an etcd on another host responds at ${place}` };

@@ -4,7 +4,7 @@ export type AddressHolder =
   | Twin
   /**
    * - `server`: the port is open, so this host may be a clone of the holder.
-   * - `stranger`: the port is closed, or it belongs to another cluster.
+   * - `stranger`: the port is closed.
    */
   | { readonly kind: 'server' | 'stranger'; readonly reason: string };
 
