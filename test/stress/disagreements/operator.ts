@@ -61,6 +61,6 @@ export async function endFault(
   }
   if (needsNewData && !(await typePrinted(newDataCommand))) {
     const { dataDirectory, walDirectory = '' } = stage.layout;
-    await stage.restartOdd(`rm -r ${dataDirectory}/member ${walDirectory}`);
+    await stage.restartOdd(() => stage.odd.host.run(`rm -r ${dataDirectory}/member ${walDirectory}`));
   }
 }

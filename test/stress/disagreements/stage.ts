@@ -97,13 +97,10 @@ export class Stage {
     });
   }
 
-  /** @param script runs while the member is stopped */
-  async restartOdd(script?: string): Promise<void> {
+  async restartOdd(whileStopped?: () => void | Promise<void>): Promise<void> {
     const { host, supervisor } = this.odd;
     await supervisor.stop();
-    if (script !== undefined) {
-      await host.run(script);
-    }
+    await whileStopped?.();
     const stopped = supervisor.process;
     await supervisor.start();
     await insist(`the restart of ${host.name}`, async () => supervisor.process !== stopped || undefined);

@@ -16,7 +16,7 @@ export interface Disagreement {
   readonly usesNames?: true;
   /** The stage records how to take back each change. */
   cause(stage: Stage): void | Promise<void>;
-  /** True if the change ends open connections by itself. Otherwise a running odd member is restarted. */
+  /** True if `cause` ends the open connections itself. Otherwise a running odd member is restarted. */
   readonly needsNoRestart?: true;
   /** The moments at which etcd ignores the change. The members must confirm that. */
   readonly ignoredAt?: readonly Moment[];

@@ -25,13 +25,20 @@ function filterNetwork(stage: Stage, family: string, chain: string): void {
   stage.onCorrection(() => void execFileSync('nft', ['flush ruleset']));
 }
 
-function dropCalls(stage: Stage, calls: readonly (readonly [from: Machine, to: Machine])[]): void {
-  // An open stream can outlive the loss of its acknowledgements, so the responses are dropped too.
-  const rules = calls.flatMap(([{ host: from }, { host: to }]) => [
-    `ip saddr ${from.address} ip daddr ${to.address} tcp dport 2380 drop`,
-    `ip saddr ${to.address} ip daddr ${from.address} tcp sport 2380 drop`,
-  ]);
-  filterNetwork(stage, 'bridge', `type filter hook forward priority 0; ${rules.join('; ')}`);
+/**
+ * A running odd member is stopped meanwhile. Since 3.5, etcd needs minutes to notice that an open stream is dead, and
+ * the truth would lag as long.
+ */
+async function dropCalls(
+  stage: Stage,
+  calls: readonly (readonly [from: Machine, to: Machine])[],
+): Promise<void> {
+  const rules = calls.map(
+    ([from, to]) => `ip saddr ${from.host.address} ip daddr ${to.host.address} tcp dport 2380 drop`,
+  );
+  const drop = (): void =>
+    filterNetwork(stage, 'bridge', `type filter hook forward priority 0; ${rules.join('; ')}`);
+  await (stage.moment === 'later' ? stage.restartOdd(drop) : drop());
 }
 
 function translateSource(stage: Stage): void {
