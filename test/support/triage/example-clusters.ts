@@ -254,6 +254,7 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
     withSetupFault('certificate-names', 'its server certificate lacks 10.0.0.241', {
       kind: 'lacking-names',
       needed: ['10.0.0.241'],
+      role: 'peer',
       canKubeadmSign: false,
     }),
     withSetupFault('missing-file', 'its data files were deleted while it runs', { kind: 'deleted-data' }),

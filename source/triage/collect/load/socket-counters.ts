@@ -14,6 +14,7 @@ export interface Socket {
   readonly sentBytes: number;
   readonly receivedBytes: number;
   readonly segments: number;
+  readonly receivedSegments: number;
   readonly lostSegments: number;
   /** The time since data, and since an acknowledgement, has last arrived. */
   readonly receivedAgoMs: number;
@@ -68,6 +69,7 @@ export function parseSockets(output: string): readonly Socket[] {
       sentBytes: count(/ bytes_acked:(\d+)/u),
       receivedBytes: count(/ bytes_received:(\d+)/u),
       segments: count(/ data_segs_out:(\d+)/u) || count(/ segs_out:(\d+)/u),
+      receivedSegments: count(/ data_segs_in:(\d+)/u) || count(/ segs_in:(\d+)/u),
       lostSegments: count(/ retrans:\d+\/(\d+)/u) - count(/ dsack_dups:(\d+)/u),
       receivedAgoMs: count(/ lastrcv:(\d+)/u),
       ackedAgoMs: count(/ lastack:(\d+)/u),

@@ -12,8 +12,11 @@ import type { Peer, PeerAddress } from './peer-address.js';
  * established for minutes after its path has broken.
  */
 const silenceMaxMs = 6_000;
-/** A connection that is rejected lasts for milliseconds. */
-const lastingMs = 250;
+/** A connection that is rejected in or after its handshake has fewer segments, and rarely lasts a second. */
+const streamSegmentsMin = 8;
+const rejectionMaxMs = 1_000;
+/** A member that has just started answers a moment before its own calls arrive. */
+const callDelayMs = 250;
 
 export interface LiveConnections {
   /** The other ends of the connections that this host has dialled. */
@@ -23,9 +26,10 @@ export interface LiveConnections {
 }
 
 export interface ConnectionWatch {
+  /** The streams that have carried several messages. */
   readonly first: LiveConnections;
-  /** Looks again. With `all`, only the connections count that were there both times. */
-  confirm(): Promise<{ readonly all: LiveConnections; readonly any: LiveConnections }>;
+  /** Looks again. `lasting` also has the young streams, and `seen` also the connections that may be rejected. */
+  confirm(): Promise<{ readonly lasting: LiveConnections; readonly seen: LiveConnections }>;
 }
 
 /** Undefined if the sockets cannot be listed. */
@@ -33,32 +37,39 @@ export async function watchConnections(
   peerPorts: readonly number[],
   ownPorts: readonly number[],
 ): Promise<ConnectionWatch | undefined> {
+  const isIncoming = ({ local }: Socket): boolean => ownPorts.includes(local.port);
+  const isLive = (socket: Socket): boolean =>
+    (isIncoming(socket) ? socket.ackedAgoMs : socket.receivedAgoMs) < silenceMaxMs;
+  const isStream = (socket: Socket): boolean =>
+    (isIncoming(socket) ? socket.segments : socket.receivedSegments) >= streamSegmentsMin;
   const list = async (): Promise<readonly Socket[] | undefined> => {
     const output = await runSs(
       '-tin',
       [...peerPorts, ...ownPorts].map((port) => ({ port })),
     );
-    return typeof output === 'string' ? parseSockets(output) : undefined;
+    return typeof output === 'string' ? parseSockets(output).filter(isLive) : undefined;
   };
   const select = (sockets: readonly Socket[]): LiveConnections => ({
-    outgoing: sockets
-      .filter(({ remote, receivedAgoMs }) => peerPorts.includes(remote.port) && receivedAgoMs < silenceMaxMs)
-      .map(({ remote }) => remote),
-    callers: sockets
-      .filter(({ local, ackedAgoMs }) => ownPorts.includes(local.port) && ackedAgoMs < silenceMaxMs)
-      .map(({ remote }) => remote.host),
+    outgoing: sockets.map(({ remote }) => remote).filter(({ port }) => peerPorts.includes(port)),
+    callers: sockets.filter(isIncoming).map(({ remote }) => remote.host),
   });
   const first = await list();
   const startMs = performance.now();
   return (
     first && {
-      first: select(first),
+      first: select(first.filter(isStream)),
       async confirm() {
-        await sleep(Math.max(0, startMs + lastingMs - performance.now()));
+        const young = new Set(
+          first.filter((each) => !isStream(each)).map(({ local, remote }) => formatEnds(local, remote)),
+        );
+        await sleep(
+          Math.max(0, startMs + (young.size > 0 ? rejectionMaxMs : callDelayMs) - performance.now()),
+        );
         const second = (await list()) ?? first;
-        const known = new Set(first.map(({ local, remote }) => formatEnds(local, remote)));
-        const lasting = second.filter(({ local, remote }) => known.has(formatEnds(local, remote)));
-        return { all: select(lasting), any: select([...first, ...second]) };
+        const lasting = second.filter(
+          (each) => isStream(each) || young.has(formatEnds(each.local, each.remote)),
+        );
+        return { lasting: select(lasting), seen: select([...first, ...second]) };
       },
     }
   );

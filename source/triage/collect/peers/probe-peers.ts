@@ -74,8 +74,8 @@ export async function probePeers(
   if (hasLeader && addConnections(watch?.first).every(isSound) && ownRow?.closure === undefined) {
     return { own: ownRow, rows: addConnections(watch?.first) };
   }
-  const { all, any } = (await watch?.confirm()) ?? {};
-  const rows = await addBlockingRules(survey, await addLog(survey, addConnections(all, any)));
+  const { lasting, seen } = (await watch?.confirm()) ?? {};
+  const rows = await addBlockingRules(survey, await addLog(survey, addConnections(lasting, seen)));
   const voters = findDownMember(evidence) === undefined ? [] : listWorkingVoters(evidence);
   const ofVoters = rows.filter(({ member }) => voters.some(({ id }) => id === member?.id));
   const mayBeFiltered =

@@ -10,12 +10,15 @@ export type ConfigurationDetails =
 
 export type CertificateDetails =
   | { readonly kind: 'half-pair' | 'future-certificate' }
-  | { readonly kind: 'empty-ca' | 'mixed-ca' | 'other-ca' | 'invalid-ca' }
+  | { readonly kind: 'empty-ca' | 'mixed-ca' | 'invalid-ca' }
+  | { readonly kind: 'other-ca'; readonly role: CertificateRole }
   | { readonly kind: 'no-pair'; readonly prefix: string }
   | { readonly kind: 'denied-tls-file'; readonly user: string; readonly parent: string | undefined }
   /** The CA is self-signed and alone in its file. It has signed the certificate at `issued`. */
   | { readonly kind: 'expired-ca'; readonly path: string; readonly issued: string; readonly hasKey: boolean }
-  | (PairFault & { readonly canKubeadmSign: boolean });
+  | (PairFault & { readonly role: CertificateRole; readonly canKubeadmSign: boolean });
+
+export type CertificateRole = 'peer' | 'server';
 
 /** A new certificate and key would correct it. */
 export type PairFault =

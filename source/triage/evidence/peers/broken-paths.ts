@@ -136,6 +136,9 @@ function findFault(evidence: ClusterEvidence, member: MemberEvidence, row: PeerR
     return incoming;
   }
   const outgoing = findOutgoingFault(evidence, member, row);
+  if (outgoing?.step === 'hang-up' && incoming !== undefined) {
+    return incoming;
+  }
   const isUncalled = mustBeCalled(own) && lacksCalls(row, own);
   return (
     (outgoing && !isOverruled(evidence, member, row, outgoing) ? outgoing : incoming) ??

@@ -117,8 +117,13 @@ function listDetails(evidence: ClusterEvidence, { member, fault }: BrokenPath): 
       return sign?.kind === 'client-url'
         ? `${memberLabel(member)} serves clients at ${safeText(sign.url)}`
         : '';
+    case 'no-calls': {
+      const [filter] = findPeerTable(evidence)?.access?.filters ?? [];
+      return filter === undefined
+        ? describeRepeatedError(evidence)
+        : `the firewall of this host (${filter.tool}) filters incoming packets`;
+    }
     case 'hang-up':
-    case 'no-calls':
       return describeRepeatedError(evidence);
     default:
       return '';

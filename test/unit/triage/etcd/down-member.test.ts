@@ -249,7 +249,7 @@ test('a start limit is reset once, and no start follows a repair', () => {
   const mismatch = {
     ...wrongOwner,
     id: 'key-mismatch',
-    details: { kind: 'no-key', canKubeadmSign: true },
+    details: { kind: 'no-key', role: 'peer', canKubeadmSign: true },
   } as const;
   assert.deepEqual(listCommands(withStartCause(aloneAndDown, mismatch)), ['etcdscope repair']);
 });

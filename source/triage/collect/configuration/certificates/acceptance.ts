@@ -16,7 +16,11 @@ import { isWildcard } from '../../../../host/network/address-syntax.js';
 import { type FlagUrl, parseUrls } from '../../../../host/network/flag-urls.js';
 import { includesFile } from '../../../../host/resolve-links.js';
 import { describeSetting } from '../../../../host/setting-sources.js';
-import type { CertificateDetails, PairFault } from '../../../evidence/configuration/details.js';
+import type {
+  CertificateDetails,
+  CertificateRole,
+  PairFault,
+} from '../../../evidence/configuration/details.js';
 import { formatValidity } from '../../../evidence/configuration/validity.js';
 import type { StartCause } from '../../../evidence/start/cause.js';
 import {
@@ -28,8 +32,6 @@ import {
   type Results,
   readOwnEntry,
 } from '../member.js';
-
-export type Role = 'peer' | 'server';
 
 /** A certificate that the member presents, as loaded from the file of a flag. */
 export interface Identity {
@@ -49,7 +51,7 @@ export interface Authorities {
 /** A certificate of the member, and the role in which the member shows it. */
 interface Subject extends Identity {
   readonly member: Member;
-  readonly role: Role;
+  readonly role: CertificateRole;
 }
 
 export async function checkAcceptance(subject: Subject, trusted: Authorities | undefined): Promise<Results> {
@@ -111,7 +113,7 @@ async function checkAuthority(subject: Subject, trusted: Authorities): Promise<S
       title,
       path: atFault,
       evidence: [detail, setting],
-      details: { kind },
+      details: kind === 'other-ca' ? { kind, role } : { kind },
     });
   if (certificates.length === 0) {
     return report(trusted.path, `${trusted.path} holds no certificate`, 'etcd trusts nobody', 'empty-ca');
@@ -234,6 +236,7 @@ export const examinePair = async (
   fault: PairFault,
 ): Promise<CertificateDetails> => ({
   ...fault,
+  role: flag.startsWith('peer-') ? 'peer' : 'server',
   canKubeadmSign: await canKubeadmSign(member, flag),
 });
 

@@ -9,6 +9,7 @@ import { isWithin, resolveLinks } from '../../../../host/resolve-links.js';
 import { describeSetting } from '../../../../host/setting-sources.js';
 import type {
   CertificateDetails,
+  CertificateRole,
   ConfigurationDetails,
   PairFault,
 } from '../../../evidence/configuration/details.js';
@@ -27,7 +28,7 @@ import {
   type Results,
   resolvePaths,
 } from '../member.js';
-import { type Authorities, checkAcceptance, examinePair, type Identity, type Role } from './acceptance.js';
+import { type Authorities, checkAcceptance, examinePair, type Identity } from './acceptance.js';
 
 export async function checkCertificates(member: Member): Promise<Results> {
   return member.isLiteral
@@ -35,7 +36,7 @@ export async function checkCertificates(member: Member): Promise<Results> {
     : [];
 }
 
-export async function checkRole(member: Member, role: Role): Promise<Results> {
+export async function checkRole(member: Member, role: CertificateRole): Promise<Results> {
   const prefix = role === 'peer' ? 'peer-' : '';
   const isSet = (suffix: string) => Boolean(member.settings.get(`${prefix}${suffix}`));
   const secure = listListeners(member).find(

@@ -34,17 +34,19 @@ export const certificateCorrections: CorrectionTable<CertificateDetails> = {
         : `the matching key is ${matching}: save a copy of ${keyPath}, and then copy the matching key over it`,
     ),
   'future-certificate': "correct this host's clock; if the clock is right, issue the certificate again",
-  'expired-certificate': (pair) => reissue(pair, 'renew it with the tool that created it'),
-  'lacking-usages': (pair) => reissue(pair, `regenerate the certificate for ${formatList(pair.needed)}`),
+  'expired-certificate': (pair) =>
+    reissue(pair, `renew the ${pair.role} certificate with the tool that created it`),
+  'lacking-usages': (pair) =>
+    reissue(pair, `regenerate the ${pair.role} certificate for ${formatList(pair.needed)}`),
   'lacking-names': (pair) =>
     reissue(
       pair,
-      `make a new certificate with ${formatList(pair.needed)} among its SANs, signed by the same CA`,
+      `make a new ${pair.role} certificate with ${formatList(pair.needed)} among its SANs, signed by the same CA`,
     ),
   'empty-ca': 'copy the CA certificate from another member or a backup',
   'mixed-ca': 'leave only the certificates of the CA in that file',
-  'other-ca':
-    'compare the CA file with that of another member or a backup: put the right one back, or sign a new certificate with it',
+  'other-ca': ({ role }) =>
+    `compare the CA file with that of another member or a backup: put the right one back, or sign a new ${role} certificate with it`,
   'invalid-ca': `${checkClock}; if it is right, issue the CA certificate again with the same key, for all members and clients`,
   'expired-ca': ({ path, issued, hasKey }) =>
     joinAdvice(
