@@ -8,7 +8,7 @@ import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import { findMembersInContact } from '../cluster/measured-members.js';
 import { isListedAsNew } from '../cluster/responding-members.js';
 import { findLocal, findMemberOnHost, findServingOnHost } from '../host/own-member.js';
-import type { BlockingRule } from '../network/blocking-rule.js';
+import type { BlockingRule } from '../network/firewall.js';
 import { findPeerRow, findPeerTable, isUnconnected } from './answers.js';
 import type { CertificateRefusal, DialError, HostSign, OwnRow, PeerRow, PeerTable } from './evidence.js';
 

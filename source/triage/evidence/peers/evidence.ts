@@ -1,8 +1,7 @@
 /** The table of peers: each member as this host sees it. */
 
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
-import type { BlockingRule } from '../network/blocking-rule.js';
-import type { InputFilter } from '../network/firewall.js';
+import type { BlockingRule, InputFilter } from '../network/firewall.js';
 
 /** One side's refusal of the other side's peer certificate. */
 export interface CertificateRefusal {

@@ -241,7 +241,7 @@ function adviseOnListedUrl(
         title: `the member list has the old ${choose('address', 'addresses')} of ${names}`,
         next: isWorking
           ? message`give each of these members its new peer URL with ${updatePeerUrl}`
-          : message`the member list changes only with a quorum. Return the hosts to their old addresses and flags, then move one member at a time with ${updatePeerUrl}. If that is impossible, stop etcd on all hosts, ${isManagedCluster(evidence) ? message`and run ${onOtherHost('recover')} on the host with the highest revision` : message`run ${onOtherHost('rescue')} on the host with the highest revision, and ${onOtherHost('rejoin')} on the others`}`,
+          : message`the member list changes only with a quorum. If no other host has the old addresses, return the hosts to them and to their old flags, then move one member at a time with ${updatePeerUrl}. If that is impossible, stop etcd on all hosts, ${isManagedCluster(evidence) ? message`and run ${onOtherHost('recover')} on the host with the highest revision` : message`run ${onOtherHost('rescue')} on the host with the highest revision, and ${onOtherHost('rejoin')} on the others`}`,
       };
   }
 }
