@@ -16,6 +16,9 @@ import { type Disagreement, formatCluster, hasTls, type Moment } from './faults/
 import type { Scenario } from './scenario.js';
 import { applySettings, isStaticPod, locateSettings, type Settings } from './settings.js';
 
+/** Each run of etcd logs this line once, before it starts Raft. */
+export const runStart = /etcd Version: |"starting an etcd server"/u;
+
 type Place = Pick<Host, 'name' | 'address'>;
 
 const formatPeerUrl = ({ layout, disagreement }: Scenario, { name, address }: Place): string =>
@@ -101,9 +104,13 @@ export class Stage {
     const { host, supervisor } = this.odd;
     await supervisor.stop();
     await whileStopped?.();
-    const stopped = supervisor.process;
+    const { process: stopped, output } = supervisor;
     await supervisor.start();
-    await insist(`the restart of ${host.name}`, async () => supervisor.process !== stopped || undefined);
+    // Until then, the log of the old run would pass for the new one.
+    const hasBegun = (): boolean =>
+      supervisor.process !== stopped &&
+      (supervisor.process?.hasExited === true || runStart.test(supervisor.output.slice(output.length)));
+    await insist(`the restart of ${host.name}`, async () => hasBegun() || undefined);
   }
 
   async correct(): Promise<void> {

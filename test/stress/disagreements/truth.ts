@@ -4,7 +4,7 @@ import { encode } from '../game-day/checks/gateway.js';
 import { insist, type Machine } from '../game-day/cluster.js';
 import { listMembers } from '../game-day/faults/membership.js';
 import { stretch, waitUntil } from '../game-day/limits.js';
-import type { Stage } from './stage.js';
+import { runStart, type Stage } from './stage.js';
 
 /** The caller has no stream from a connection that it has opened to the callee. */
 export interface BrokenPath {
@@ -16,7 +16,6 @@ const settleLimitMs = 30_000;
 /** A member dials a missing stream ten times a second. */
 const steadyMs = 1_000;
 
-const runStart = /etcd Version: |"starting an etcd server"/u;
 /** etcd 3.4 logs text, and later versions log JSON. */
 const streamEvents = [
   /(established|lost) (?:a|the) TCP streaming connection with peer (\w+) \(stream Message reader\)/gu,
