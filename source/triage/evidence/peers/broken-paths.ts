@@ -70,12 +70,6 @@ export const listBrokenVoterPaths = (evidence: ClusterEvidence): readonly Broken
       (member !== findMemberOnHost(evidence) || step === 'moved' || step === 'scheme'),
   );
 
-/** The peers dial a member that has started within a second, but one of their attempts may take some seconds to fail. */
-const callDelayMs = 10_000;
-
-const mustBeCalled = (own: MemberEvidence | undefined): boolean =>
-  own?.metrics.known === true && (own.metrics.value.uptimeMs ?? callDelayMs) >= callDelayMs;
-
 function findOwnFault(
   evidence: ClusterEvidence,
   { rows }: PeerTable,
@@ -105,7 +99,7 @@ function findOwnFault(
   const read = evidence.memberReads?.find(({ id }) => id === own.id)?.result;
   const hasStopped = read?.known === false && read.why.reason === 'unreachable';
   // An address that is not on this host may lead here through NAT or a proxy.
-  const isUncalled = mustBeCalled(own) && rows.some((row) => lacksCalls(row, own));
+  const isUncalled = rows.some((row) => lacksCalls(row, own));
   const isProven = { blocked: true, 'not-listening': !hasStopped, 'other-address': isUncalled };
   return closure !== undefined && isProven[closure] ? { step: 'own-port', closure } : undefined;
 }
@@ -114,8 +108,14 @@ function findOwnFault(
 const isOnOtherHost = (url: string, loopbackUrl: string): boolean =>
   !isLoopbackUrl(url) && parseEndpointUrl(url)?.port === parseEndpointUrl(loopbackUrl)?.port;
 
-const lacksCalls = ({ answer, isCalling }: PeerRow, own: MemberEvidence | undefined): boolean =>
-  isCalling === false && answer.kind === 'member' && answer.members.some(({ id }) => id === own?.id);
+/** The peers dial a member ten times a second, but an attempt from before its start may take some seconds to fail. */
+const callDelayMs = 5_000;
+
+function lacksCalls({ answer, isCalling, askedAtMs }: PeerRow, own: MemberEvidence | undefined): boolean {
+  const startedAtMs = findValue(own?.metrics)?.readings.at(-1)?.startedAtMs ?? askedAtMs;
+  const isListed = answer.kind === 'member' && answer.members.some(({ id }) => id === own?.id);
+  return isCalling === false && isListed && askedAtMs - startedAtMs >= callDelayMs;
+}
 
 function findFault(evidence: ClusterEvidence, member: MemberEvidence, row: PeerRow): PathFault | undefined {
   const own = findMemberOnHost(evidence);
@@ -139,10 +139,9 @@ function findFault(evidence: ClusterEvidence, member: MemberEvidence, row: PeerR
   if (outgoing?.step === 'hang-up' && incoming !== undefined) {
     return incoming;
   }
-  const isUncalled = mustBeCalled(own) && lacksCalls(row, own);
   return (
     (outgoing && !isOverruled(evidence, member, row, outgoing) ? outgoing : incoming) ??
-    (isUncalled ? { step: 'no-calls' } : undefined)
+    (lacksCalls(row, own) ? { step: 'no-calls' } : undefined)
   );
 }
 

@@ -126,6 +126,9 @@ function judgeDownVoters(evidence: ClusterEvidence, down: Group<MemberEvidence>)
   const host = down.length === 1 ? 'its host' : 'their hosts';
   const isLast = measureMargin(evidence).spare === 0;
   const replacement = suggestReplacement(evidence, down);
+  const check = down.every(isUnpublished)
+    ? message`run ${onOtherHost('triage')}, which shows why the first start fails`
+    : describeFirstChecks(evidence);
   return {
     severity: 'warning',
     code: 'member-down',
@@ -133,7 +136,7 @@ function judgeDownVoters(evidence: ClusterEvidence, down: Group<MemberEvidence>)
     title: `${describeAbsence(evidence, down)}${isLast ? ': the next failure stops the cluster' : ''}`,
     why: 'a member counts for the quorum even when it is down. Until it is back, do not restart, defragment or upgrade another member',
     evidence: describeFailures(down),
-    next: message`on ${host}, ${describeFirstChecks(evidence)}. ${joinSteps(replacement.next)}`,
+    next: message`on ${host}, ${check}. ${joinSteps(replacement.next)}`,
     commands: replacement.commands,
     ...(isAnswering(evidence, down[0]) && { next: examineRunning(down), commands: [] }),
   };

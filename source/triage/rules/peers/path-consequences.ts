@@ -1,11 +1,11 @@
 /** Decides which findings follow from a broken path. They report an absence, and their own steps would be wrong. */
 
-import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { formatFacts, listFacts } from '../../evidence/facts.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { describeRepeatedError, findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
-import { findPeerRow, isAnswering } from '../../evidence/peers/answers.js';
+import { isAnswering } from '../../evidence/peers/answers.js';
 import { type BrokenPath, listBrokenPaths, listBrokenVoterPaths } from '../../evidence/peers/broken-paths.js';
 import { formatPeerTable } from '../../evidence/peers/describe-table.js';
 import type { CauseId } from '../../evidence/start/cause-ids.js';
@@ -89,6 +89,13 @@ function isCausedByPath({ cause: id }: Finding, evidence: ClusterEvidence): bool
   if (id === 'certificate-authority' && paths.some(refusesAuthority)) {
     return true;
   }
+  // A certificate for the listed address would not make that address lead here.
+  if (
+    id === 'certificate-names' &&
+    paths.some(({ fault }) => fault.step === 'own-port' && fault.closure === 'other-address')
+  ) {
+    return true;
+  }
   return id === 'no-quorum'
     ? cause?.details === undefined
     : cause?.witness !== undefined && ofBothSides.includes(id);
@@ -96,12 +103,13 @@ function isCausedByPath({ cause: id }: Finding, evidence: ClusterEvidence): bool
 
 /** If the members run and no cause was found, the table and the log are the best lead. */
 function addAnswers<T extends Finding>(finding: T, evidence: ClusterEvidence): T {
-  const isOfAll = !aboutMembers.includes(finding.code);
-  const others = evidence.members.filter(
-    (member) =>
-      findPeerRow(evidence, member) !== undefined && (isOfAll || isAbout(finding, memberLabel(member))),
-  );
-  if (finding.code === 'member-unreachable' || !others.some((member) => isAnswering(evidence, member))) {
+  const own = findMemberOnHost(evidence);
+  const isConcerned = (member: MemberEvidence): boolean =>
+    aboutMembers.includes(finding.code)
+      ? isAbout(finding, memberLabel(member)) && (member === own || !member.status.known)
+      : member !== own;
+  const runs = evidence.members.some((member) => isConcerned(member) && isAnswering(evidence, member));
+  if (finding.code === 'member-unreachable' || !runs) {
     return finding;
   }
   const warnings = describeRepeatedError(evidence).filter(

@@ -1,4 +1,6 @@
 import { formatList } from '../../../base/text/format-list.js';
+import { message } from '../../../messages/message.js';
+import { onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers, memberLabel } from '../../evidence/cluster/responding-members.js';
 import { buildSubject, defineRule, reportOk, type Verdict } from '../rule.js';
@@ -73,7 +75,7 @@ function judgePeerConnections(evidence: ClusterEvidence): readonly Verdict<'peer
       title: `no connection between ${pairs.join(', and between ')}`,
       why: 'they still reach the leader. If the leader fails, they cannot elect a new leader together, and the cluster may stop',
       evidence: 'their metrics count no active peer connection (etcd_network_active_peers)',
-      next: 'check the peer port (usually 2380) between their hosts, in both directions: firewalls, routes, and the peer certificates',
+      next: message`run ${onOtherHost('triage')} on their hosts, which shows where the path fails. Otherwise check the peer port (usually 2380) in both directions: firewalls, routes, and the peer certificates`,
     },
   ];
 }
