@@ -43,11 +43,8 @@ const listOtherEnds = ({ paths }: Case, machine: Machine): readonly Machine[] =>
     .map(({ caller, callee }) => (caller === machine ? callee : caller));
 
 /** True if triage on this host has to name the fault. */
-export function isAffected(fault: Case, { machine, problems }: Report): boolean {
-  const isCaller = fault.paths.some(({ caller }) => caller === machine);
-  const isExcused = fault.disagreement.isHiddenFromCallee === true && !isCaller && problems.length === 0;
-  return listOtherEnds(fault, machine).length > 0 && !isExcused;
-}
+export const isAffected = (fault: Case, { machine }: Report): boolean =>
+  listOtherEnds(fault, machine).length > 0;
 
 function judgeFirst(fault: Case, machine: Machine, first: TriageFinding, violate: Violate): void {
   const { stage, disagreement } = fault;
@@ -60,7 +57,9 @@ function judgeFirst(fault: Case, machine: Machine, first: TriageFinding, violate
     violate('names-side', `"${heading}" names neither the wrong side nor the pair`);
   }
   const text = `${first.title}\n${first.evidence}`;
-  if (!disagreement.kind.test(text) && (isOdd || isRunning(stage.odd) || !stopped.test(text))) {
+  const isCaller = fault.paths.some(({ caller }) => caller === machine);
+  const canKnow = isCaller || disagreement.isHiddenFromCallee !== true;
+  if (canKnow && !disagreement.kind.test(text) && (isOdd || isRunning(stage.odd) || !stopped.test(text))) {
     violate('right-cause', `"${first.title}" and its evidence do not match ${disagreement.kind}`);
   }
 }
@@ -78,10 +77,18 @@ async function judgeAbsence({ stage }: Case, machine: Machine, { title }: Triage
   }
 }
 
-function judgeSteps({ stage, needsNewData }: Case, { title, next }: TriageFinding, violate: Violate): void {
+function judgeSteps(
+  { stage, disagreement, needsNewData }: Case,
+  { title, next }: TriageFinding,
+  violate: Violate,
+): void {
   const harms = [
     [stage.machines.every(isRunning) && !stop.test(next), start, 'start a member that runs'],
-    [!needsNewData && isRunning(stage.odd), replacement, 'replace a member needlessly'],
+    [
+      !needsNewData && isRunning(stage.odd) && disagreement.looksLost !== true,
+      replacement,
+      'replace a member needlessly',
+    ],
     [true, newCluster, 'form a new cluster'],
   ] as const;
   for (const [isHarm, pattern, harm] of harms) {

@@ -15,8 +15,9 @@ const silenceMaxMs = 6_000;
 /** A connection that is rejected in or after its handshake has fewer segments, and rarely lasts a second. */
 const streamSegmentsMin = 8;
 const rejectionMaxMs = 1_000;
-/** A member that has just started answers a moment before its own calls arrive. */
-const callDelayMs = 250;
+/** A peer dials ten times a second, but an attempt from before this member's start may take some seconds to fail. */
+const callDelayMaxMs = 4_000;
+const pollMs = 250;
 
 export interface LiveConnections {
   /** The other ends of the connections that this host has dialled. */
@@ -28,8 +29,13 @@ export interface LiveConnections {
 export interface ConnectionWatch {
   /** The streams that have carried several messages. */
   readonly first: LiveConnections;
-  /** Looks again. `lasting` also has the young streams, and `seen` also the connections that may be rejected. */
-  confirm(): Promise<{ readonly lasting: LiveConnections; readonly seen: LiveConnections }>;
+  /**
+   * Looks again, and keeps looking for a while if a call is missing. `lasting` also has the young streams, and `seen` also
+   * the connections that may be rejected.
+   */
+  confirm(
+    lacksCall: (seen: LiveConnections) => boolean,
+  ): Promise<{ readonly lasting: LiveConnections; readonly seen: LiveConnections }>;
 }
 
 /** Undefined if the sockets cannot be listed. */
@@ -58,14 +64,16 @@ export async function watchConnections(
   return (
     first && {
       first: select(first.filter(isStream)),
-      async confirm() {
+      async confirm(lacksCall) {
         const young = new Set(
           first.filter((each) => !isStream(each)).map(({ local, remote }) => formatEnds(local, remote)),
         );
-        await sleep(
-          Math.max(0, startMs + (young.size > 0 ? rejectionMaxMs : callDelayMs) - performance.now()),
-        );
-        const second = (await list()) ?? first;
+        await sleep(young.size === 0 ? 0 : Math.max(0, startMs + rejectionMaxMs - performance.now()));
+        let second = (await list()) ?? first;
+        while (lacksCall(select([...first, ...second])) && performance.now() - startMs < callDelayMaxMs) {
+          await sleep(pollMs);
+          second = (await list()) ?? second;
+        }
         const lasting = second.filter(
           (each) => isStream(each) || young.has(formatEnds(each.local, each.remote)),
         );

@@ -9,7 +9,7 @@ import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
-import { isUnconnected } from '../../evidence/peers/answers.js';
+import { isUnconnected, mustCall } from '../../evidence/peers/answers.js';
 import type { PeerRow, PeerTable } from '../../evidence/peers/evidence.js';
 import { listWorkingVoters } from '../../evidence/start/member-list.js';
 import { isEnabled, type Member, readMember } from '../configuration/member.js';
@@ -74,7 +74,9 @@ export async function probePeers(
   if (hasLeader && addConnections(watch?.first).every(isSound) && ownRow?.closure === undefined) {
     return { own: ownRow, rows: addConnections(watch?.first) };
   }
-  const { lasting, seen } = (await watch?.confirm()) ?? {};
+  const lacksCall = (live: LiveConnections): boolean =>
+    addConnections(live).some((row) => row.isCalling === false && mustCall(evidence, ownRow, row));
+  const { lasting, seen } = (await watch?.confirm(lacksCall)) ?? {};
   const rows = await addBlockingRules(survey, await addLog(survey, addConnections(lasting, seen)));
   const voters = findDownMember(evidence) === undefined ? [] : listWorkingVoters(evidence);
   const ofVoters = rows.filter(({ member }) => voters.some(({ id }) => id === member?.id));
@@ -82,7 +84,7 @@ export async function probePeers(
     ownRow?.closure !== undefined ||
     rows.some(({ answer, sign, isCalling }) =>
       answer.kind === 'member'
-        ? isCalling === false && own?.status.known
+        ? isCalling === false && ownRow?.answer?.kind !== 'refused'
         : answer.kind === 'silent' || sign || isCalling,
     );
   const [calls, access] = await Promise.all([

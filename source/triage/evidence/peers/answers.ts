@@ -6,7 +6,7 @@ import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import { namesOf } from '../cluster/responding-members.js';
 import { findLocal, findMemberOnHost } from '../host/own-member.js';
-import type { PeerAnswer, PeerRow, PeerTable } from './evidence.js';
+import type { OwnRow, PeerAnswer, PeerRow, PeerTable } from './evidence.js';
 
 /** Undefined unless this is the host of a member, and this process sees the network as etcd does. */
 export const findPeerTable = (evidence: ClusterEvidence): PeerTable | undefined =>
@@ -54,6 +54,20 @@ export const listReachedMembers = (evidence: ClusterEvidence): readonly MemberEv
     const row = findPeerRow(evidence, member);
     return row !== undefined && isReached(row);
   });
+
+/** True if that member and this host's member both run in one cluster, so that the other dials this host. */
+export function mustCall(
+  evidence: ClusterEvidence,
+  ownRow: OwnRow | undefined,
+  { answer }: PeerRow,
+): boolean {
+  const own = findMemberOnHost(evidence);
+  const runs =
+    ownRow?.isCalled === true ||
+    ownRow?.answer?.kind === 'member' ||
+    (ownRow?.closure !== undefined && own?.status.known === true);
+  return runs && answer.kind === 'member' && answer.members.some(({ id }) => id === own?.id);
+}
 
 /** The member list that another member has returned at its peer port. */
 export interface PeerList {

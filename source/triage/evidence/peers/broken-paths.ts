@@ -9,7 +9,7 @@ import { findMembersInContact } from '../cluster/measured-members.js';
 import { isListedAsNew } from '../cluster/responding-members.js';
 import { findLocal, findMemberOnHost, findServingOnHost } from '../host/own-member.js';
 import type { BlockingRule } from '../network/firewall.js';
-import { findPeerRow, findPeerTable, isUnconnected } from './answers.js';
+import { findPeerRow, findPeerTable, isUnconnected, mustCall } from './answers.js';
 import type { CertificateRefusal, DialError, HostSign, OwnRow, PeerRow, PeerTable } from './evidence.js';
 
 export type PathFault =
@@ -99,7 +99,7 @@ function findOwnFault(
   const read = evidence.memberReads?.find(({ id }) => id === own.id)?.result;
   const hasStopped = read?.known === false && read.why.reason === 'unreachable';
   // An address that is not on this host may lead here through NAT or a proxy.
-  const isUncalled = rows.some((row) => lacksCalls(row, own));
+  const isUncalled = rows.some((row) => lacksCalls(evidence, row));
   const isProven = { blocked: true, 'not-listening': !hasStopped, 'other-address': isUncalled };
   return closure !== undefined && isProven[closure] ? { step: 'own-port', closure } : undefined;
 }
@@ -108,14 +108,8 @@ function findOwnFault(
 const isOnOtherHost = (url: string, loopbackUrl: string): boolean =>
   !isLoopbackUrl(url) && parseEndpointUrl(url)?.port === parseEndpointUrl(loopbackUrl)?.port;
 
-/** The peers dial a member ten times a second, but an attempt from before its start may take some seconds to fail. */
-const callDelayMs = 5_000;
-
-function lacksCalls({ answer, isCalling, askedAtMs }: PeerRow, own: MemberEvidence | undefined): boolean {
-  const startedAtMs = findValue(own?.metrics)?.readings.at(-1)?.startedAtMs ?? askedAtMs;
-  const isListed = answer.kind === 'member' && answer.members.some(({ id }) => id === own?.id);
-  return isCalling === false && isListed && askedAtMs - startedAtMs >= callDelayMs;
-}
+const lacksCalls = (evidence: ClusterEvidence, row: PeerRow): boolean =>
+  row.isCalling === false && mustCall(evidence, findPeerTable(evidence)?.own, row);
 
 function findFault(evidence: ClusterEvidence, member: MemberEvidence, row: PeerRow): PathFault | undefined {
   const own = findMemberOnHost(evidence);
@@ -141,7 +135,7 @@ function findFault(evidence: ClusterEvidence, member: MemberEvidence, row: PeerR
   }
   return (
     (outgoing && !isOverruled(evidence, member, row, outgoing) ? outgoing : incoming) ??
-    (lacksCalls(row, own) ? { step: 'no-calls' } : undefined)
+    (lacksCalls(evidence, row) ? { step: 'no-calls' } : undefined)
   );
 }
 

@@ -126,6 +126,8 @@ function judgeDownVoters(evidence: ClusterEvidence, down: Group<MemberEvidence>)
   const host = down.length === 1 ? 'its host' : 'their hosts';
   const isLast = measureMargin(evidence).spare === 0;
   const replacement = suggestReplacement(evidence, down);
+  const isSilent = down.every((member) => findPeerRow(evidence, member)?.answer.kind === 'silent');
+  const ifRunning = message`if etcd runs there, look for a firewall: ${onOtherHost('triage')} on that host names its rule`;
   const check = down.every(isUnpublished)
     ? message`run ${onOtherHost('triage')}, which shows why the first start fails`
     : describeFirstChecks(evidence);
@@ -135,8 +137,11 @@ function judgeDownVoters(evidence: ClusterEvidence, down: Group<MemberEvidence>)
     ...buildSubject(down.map(memberLabel)),
     title: `${describeAbsence(evidence, down)}${isLast ? ': the next failure stops the cluster' : ''}`,
     why: 'a member counts for the quorum even when it is down. Until it is back, do not restart, defragment or upgrade another member',
-    evidence: describeFailures(down),
-    next: message`on ${host}, ${check}. ${joinSteps(replacement.next)}`,
+    evidence: [
+      ...describeFailures(down),
+      isSilent ? 'the peer port is silent, as that of a host that is off or behind a firewall' : '',
+    ],
+    next: joinSteps(message`on ${host}, ${check}`, isSilent ? ifRunning : '', replacement.next),
     commands: replacement.commands,
     ...(isAnswering(evidence, down[0]) && { next: examineRunning(down), commands: [] }),
   };

@@ -37,7 +37,7 @@ export function adviseOnPaths(evidence: ClusterEvidence, group: Group<BrokenPath
       return adviseOnNames(`this host cannot resolve the peer ${choose('URL', 'URLs')} of ${names}`, group);
     case 'shared-address':
       return adviseOnNames(
-        `on this host, the ${choose('name', 'names')} of ${names} ${choose('leads to another member', 'lead to one address')}`,
+        `on this host, the ${choose('name', 'names')} of ${names} ${choose('resolves to another member', 'resolve to one address')}`,
         group,
       );
     case 'route':

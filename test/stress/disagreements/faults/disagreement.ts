@@ -20,8 +20,10 @@ export interface Disagreement {
   readonly needsNoRestart?: true;
   /** The moments at which etcd ignores the change. The members must confirm that. */
   readonly ignoredAt?: readonly Moment[];
-  /** True if a member that only misses calls cannot know of the fault, so that its host may be healthy. */
+  /** The called host sees only that calls are missing. It must name the pair, and lead to the caller's host. */
   readonly isHiddenFromCallee?: true;
+  /** No packet comes from the odd host, so the others may offer its replacement in case it is gone. */
+  readonly looksLost?: true;
   /** True if a founder gets another cluster id, so that its data must go. No seed plays it at a join. */
   readonly foundsOtherCluster?: true;
   /** The kind of fault, which the title or the evidence of the first finding must have. */

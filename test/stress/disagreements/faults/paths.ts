@@ -100,6 +100,7 @@ export const pathFaults: readonly Disagreement[] = [
     name: 'firewall-drops-replies',
     // The game's address stands for the operator's SSH connection.
     cause: (stage) => filterInput(stage, `policy drop; iif lo accept; ip saddr ${gameAddress} accept`),
+    looksLost: true,
     kind: blocked,
     correction: filters,
   },

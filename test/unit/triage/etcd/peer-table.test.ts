@@ -14,7 +14,6 @@ import {
   memberOf,
   notRead,
   observed,
-  probedAtMs,
   silentMember,
   unstartedMember,
   withMetrics,
@@ -165,15 +164,15 @@ test('without the sockets, a name that only etcd’s container resolves raises n
   assert.equal(triage({ rows }, cutOff).ofPaths?.code, 'peer-name-unresolved');
 });
 
-test('a peer that does not call is a fault, unless this member has just started or is not in its list', () => {
-  const judge = (members = working, answer = answering) =>
-    triage({ rows: [rowOf(2), rowOf(3, answer, { isCalling: false })] }, members);
-  assert.match(judge().headline?.title ?? '', /^m3 cannot connect to m1/u);
-  assert.deepEqual(
-    judge(working.with(0, withMetrics(1, { startedAtSeconds: probedAtMs / 1000 - 2 }))).codes,
-    [],
-  );
-  assert.deepEqual(judge(working, { kind: 'member', members: [memberOf(3)] }).codes, []);
+test('a peer that does not call is a fault, unless this member is frozen or is not in its list', () => {
+  const judge = (ofOwn: PeerAnswer, ofPeer: PeerAnswer) =>
+    triage({
+      own: { url: 'https://m1:2380', answer: ofOwn },
+      rows: [rowOf(2), rowOf(3, ofPeer, { isCalling: false })],
+    });
+  assert.match(judge(answering, answering).headline?.title ?? '', /^m3 cannot connect to m1/u);
+  assert.deepEqual(judge({ kind: 'stalls', losesLargePackets: false }, answering).codes, []);
+  assert.deepEqual(judge(answering, { kind: 'member', members: [memberOf(3)] }).codes, []);
 });
 
 test('rejected calls from another source address name that address', () => {
