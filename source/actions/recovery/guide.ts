@@ -45,6 +45,7 @@ import {
   findStatefulSet,
   isManagedCluster,
 } from '../../triage/evidence/host/own-member.js';
+import { isAnswering } from '../../triage/evidence/peers/answers.js';
 import { listBrokenVoterPaths } from '../../triage/evidence/peers/broken-paths.js';
 import {
   describeRunning,
@@ -373,8 +374,10 @@ function explainPossibleQuorum(
 }
 
 function describeBrokenPath(evidence: ClusterEvidence, path: Verdict): QuorumDoubt {
-  // Names and routes can disappear together with the hosts.
-  const mayBeLost = path.code === 'peer-name-unresolved' || path.code === 'peer-without-route';
+  // Names and routes can disappear together with the hosts, and an operator may have fenced them off.
+  const mayBeLost = listBrokenVoterPaths(evidence).every(({ fault }) =>
+    ['name', 'shared-address', 'route', 'firewall'].includes(fault.step),
+  );
   const lastResort = isManagedCluster(evidence)
     ? message`save this member’s data with ${onExamined('snapshot', 'save', 'FILE')}, and restore it with the steps below`
     : findMemberOnHost(evidence) === undefined
@@ -434,7 +437,7 @@ function describeMembers(evidence: ClusterEvidence, best: RespondingMember | und
       const reason = hasNeverRun(evidence, member)
         ? 'it was added, and has never started.'
         : findFailure(status);
-      return `${name}: ${reason}${isOwn ? ` Its database here has revision ${formatNumber(stored)}.` : ''}`;
+      return `${name}: ${reason}${isAnswering(evidence, member) ? ' It runs: its peer port answers.' : ''}${isOwn ? ` Its database here has revision ${formatNumber(stored)}.` : ''}`;
     }
     const { revision, raftIndex, term } = status.value;
     const data = `revision ${formatNumber(revision)}, raft index ${formatNumber(raftIndex)}, term ${formatNumber(term)}`;
@@ -464,9 +467,10 @@ function describeFirstSteps(evidence: ClusterEvidence): readonly Text[] {
       member.status.why.reason !== 'not-permitted' &&
       !isOutOfReach(member) &&
       !isUnstarted(member) &&
+      !isAnswering(evidence, member) &&
       member !== explained,
   );
-  const startAdded = findVoters(evidence).some(isUnstarted)
+  const startAdded = findVoters(evidence).some((each) => isUnstarted(each) && !isAnswering(evidence, each))
     ? [
         placeSettings(
           message`If the member that was added can be started, with ${setting('initial-cluster-state', 'existing')}, do that: nothing is lost then.`,

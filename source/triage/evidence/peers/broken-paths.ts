@@ -58,7 +58,7 @@ export const listBrokenPaths = cacheLast((evidence: ClusterEvidence): readonly B
 
 /**
  * The broken paths behind which other voters may run with all data. A new cluster must not be advised while there is
- * such a path. A fault of the own member's port hides nobody, and neither does an answer of another cluster.
+ * such a path. A fault of the own member's port hides nobody, and neither does a loopback URL or another cluster.
  */
 export const listBrokenVoterPaths = (evidence: ClusterEvidence): readonly BrokenPath[] =>
   listBrokenPaths(evidence).filter(
@@ -67,6 +67,7 @@ export const listBrokenVoterPaths = (evidence: ClusterEvidence): readonly Broken
       !isListedAsNew(member) &&
       step !== 'no-calls' &&
       step !== 'other-cluster' &&
+      step !== 'loopback' &&
       (member !== findMemberOnHost(evidence) || step === 'moved' || step === 'scheme'),
   );
 
