@@ -47,7 +47,7 @@ export function adviseOnCertificates(subject: Subject, { by, reason }: Certifica
       ? message`on each host that differs, ${step}`
       : message`${odd.reason}, so on ${odd.place}, ${step}`;
   const reissue = (need: string): Text =>
-    message`on ${owner}, put a certificate ${need} into ${certificate}. etcd loads it without a restart`;
+    message`on ${owner}, put a peer certificate ${need} into ${certificate}. etcd loads it without a restart`;
   switch (reason) {
     case 'authority':
       return {
@@ -86,7 +86,7 @@ export function adviseOnCertificates(subject: Subject, { by, reason }: Certifica
       };
     case 'unknown':
       return {
-        title: `${refuser('accept')} ${refused}`,
+        title: `${refuser('accept')} ${refused}, or ${has('its', 'their')} CA`,
         next: listSteps(
           message`on ${hosts}, run ${onOtherHost('triage')}, which shows the reason from the other side`,
           onOddSide(
