@@ -24,7 +24,7 @@ import { StallWatch } from './collect/load/stall-watch.js';
 import { noteSlowMembers } from './collect/peers/slow-members.js';
 import { diagnose } from './diagnose.js';
 import type { ClusterEvidence } from './evidence/cluster/evidence.js';
-import { findLocal } from './evidence/host/own-member.js';
+import { findLocal, hasFailedStart } from './evidence/host/own-member.js';
 import type { Observations } from './evidence/observations.js';
 import type { Examined } from './result/diagnosis.js';
 import { listUnexplainedGaps } from './result/gaps.js';
@@ -176,6 +176,11 @@ async function observe(
   const probed = isRepeated
     ? await withProgress((report) => collectEvidenceRepeatedly({ ...etcdPorts, report }))
     : collected;
+
+  if (hasFailedStart(first.evidence) && !hasFailedStart(probed)) {
+    // The member has begun to serve meanwhile, and the checks of a serving member have not run.
+    noteGap({ probe: 'the check of this host’s member', hides: 'member', isTentative: true });
+  }
 
   const [recalled, observed] = await Promise.all([
     recall?.add(probed) ?? probed,

@@ -30,7 +30,8 @@ export function listGaps({ observations, headline }: Examined, last?: LinkId): r
 export function listUnexplainedGaps(examined: Examined): readonly Gap[] {
   const { observations, headline } = examined;
   const isCritical = headline?.severity === 'critical';
-  const isExplained = (isCritical && headline.cause !== undefined) || isUpgradeUnderWay(headline);
+  const hasCause = headline?.cause !== undefined || hasTrait(headline, 'proven-by-answer');
+  const isExplained = (isCritical && hasCause) || isUpgradeUnderWay(headline);
   if (observations.etcd.host?.isSource !== true || isExplained) {
     return [];
   }

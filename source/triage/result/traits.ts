@@ -57,6 +57,8 @@ export type Trait =
   | 'follows-shortage'
   /** Only a critical cause of slowness explains it. */
   | 'follows-stall'
+  /** The answer of a peer shows the cause, so longer timeouts would not change the finding. */
+  | 'proven-by-answer'
   /** The finding says only that its link does not work, and names no cause. */
   | 'symptom'
   /** The finding is never listed as a consequence: no earlier link causes it, or it is a danger to the data. */

@@ -42,7 +42,9 @@ const steps = Object.keys(codeByStep);
 const codes = [...new Set(Object.values(codeByStep))];
 export const peerPathsRule = defineRule('peer-paths', 'members', codes, judgePeerPaths, {
   all: ['about-path'],
-  'peer-certificate-refused': ['about-certificate'],
+  'peer-certificate-refused': ['about-certificate', 'proven-by-answer'],
+  'peer-source-rejected': ['proven-by-answer'],
+  'peer-urls-outdated': ['proven-by-answer'],
   'peer-dial-fails': ['follows-restart'],
   'own-peer-port-closed': ['follows-restart'],
 });
