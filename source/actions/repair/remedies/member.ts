@@ -59,6 +59,10 @@ export const findMemberRemedy: FindRemedy = (finding, context) => {
     return undefined;
   }
   const down = findDownMember(evidence);
+  // A join would list the member at its advertised URL, which may be the wrong one of the two.
+  if (down?.causes.some(({ details }) => details?.kind === 'other-peer-urls')) {
+    return undefined;
+  }
   const needsData = hasQuorum(evidence) && !evidence.isUndecided && needsClusterData(down);
   return offerSideChoices(evidence, etcd) ?? (needsData ? planJoin(context, etcd) : undefined);
 };

@@ -77,7 +77,7 @@ export function adviseOnPaths(evidence: ClusterEvidence, group: Group<BrokenPath
     case 'other-cluster':
       return {
         title: `another cluster answers at the peer ${choose('URL', 'URLs')} of ${names}`,
-        next: message`on ${subject.hosts}, run ${onOtherHost('triage')}, which compares the data of both clusters and shows how to join. Its data directory is from a start with other settings, such as another ${setting('initial-cluster')} or ${setting('initial-cluster-token')}, so an edit alone does not help`,
+        next: message`on ${subject.hosts}, run ${onOtherHost('triage')}, which compares the data of both clusters and shows how to join. A data directory keeps the cluster of its first start, so an edit of the settings alone does not help`,
       };
     default:
       return adviseOnListedUrl(subject, fault.step);

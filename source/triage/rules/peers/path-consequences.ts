@@ -77,7 +77,10 @@ function isOfPath(finding: Finding, evidence: ClusterEvidence): boolean {
 const refusesAuthority = ({ fault }: BrokenPath): boolean =>
   fault.step === 'certificate' && fault.refusal.by === 'this-host' && fault.refusal.reason === 'authority';
 
-function isCausedByPath({ cause: id }: Finding, evidence: ClusterEvidence): boolean {
+function isCausedByPath({ code, cause: id }: Finding, evidence: ClusterEvidence): boolean {
+  if (code === 'other-cluster-calls') {
+    return listBrokenPaths(evidence).some(({ fault }) => fault.step === 'other-cluster');
+  }
   const paths = listBrokenPaths(evidence).filter(({ member }) => !member.isLearner);
   if (id === undefined || paths.length === 0) {
     return false;

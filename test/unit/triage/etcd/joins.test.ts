@@ -126,6 +126,13 @@ test('a new member learns how its --initial-cluster differs, and its empty direc
   }
 });
 
+test('a member whose settings disagree about its peer URL is not joined at one of them', async () => {
+  const details = { kind: 'other-peer-urls', listed: [peerUrlOf(1)], advertised: [peerUrlOf(9)] } as const;
+  const cause = causeOf('initial-cluster', { concerns: 'configuration' });
+  assert.equal(classify(await join(withStartCause(wiped, cause))), 'remedy');
+  assert.equal(await join(withStartCause(wiped, { ...cause, details })), undefined);
+});
+
 test('a master that has run is not told to reset its host', () => {
   for (const evidence of [wiped, downWithQuorum]) {
     const finding = find(withPaths(withEtcd(evidence, staticPod), { calls: rejected }), 'peers-unreachable');

@@ -46,7 +46,7 @@ export const networkCorrections: CorrectionTable<NetworkDetails> = {
   ),
   'other-peer-urls': ({ listed, advertised }) =>
     ifNew(
-      `use the same URLs in both: it lists ${listed.join()}, and the member advertises ${advertised.join()}`,
+      message`use the same URLs in both: ${setting('initial-cluster')} has ${listed.join()}, and ${setting('initial-advertise-peer-urls')} has ${advertised.join()}`,
     ),
   'other-address': ifNew('use the same URL in both settings, or correct the host name in DNS or /etc/hosts'),
   'no-srv-record': ifNew(
