@@ -94,7 +94,11 @@ test('a firewall is named, and rescue refuses while the hosts behind it are up',
   const { first, onAll, restartFirst, running, write } = await startCluster(t);
   await first.run(filter('iif lo tcp dport 2379 reject with tcp reset'));
   assert.equal((await triage(first)).code, 'port-blocked');
+  // The connections of the peers overrule the probe of this host's own port.
   await first.run(filter('iif lo tcp dport 2380 reject with tcp reset'));
+  assert.notEqual((await triage(first)).code, 'own-peer-port-closed');
+  await first.run(filter('tcp dport 2380 reject with tcp reset'));
+  await first.run('sleep 7');
   assert.equal((await triage(first)).code, 'own-peer-port-closed');
   await first.run('nft flush ruleset; kill -STOP $(cat pid)');
   assert.equal((await triage(first)).code, 'process-frozen');
@@ -144,7 +148,7 @@ test('a low MTU is told from frozen members, and lost hosts still lead to recove
   // Without this, the kernel passes several segments through the firewall as one packet.
   await onAll(`ip link set eth0 gso_max_segs 1; ${filter('iif eth0 meta length gt 700 drop')}`);
   await restartFirst();
-  await expectFault(first, 'peer-handshake-stalls', /^m2 .*; m3 /u);
+  await expectFault(first, 'peer-handshake-stalls', /m2 [^;]* small packets.*; m3 [^;]* small packets/u);
   await onAll('ip link set eth0 mtu 700');
   await write();
 

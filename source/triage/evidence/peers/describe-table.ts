@@ -82,6 +82,13 @@ function describeOwn({ answer, closure, movedTo }: OwnRow): PathCell {
   if (closure !== undefined) {
     return fails(closures[closure]);
   }
+  if (answer?.kind === 'refused' || (answer?.kind === 'unknown-name' && !answer.isFinal)) {
+    // A lookup also times out while it waits behind those of the other names.
+    return {
+      state: 'unknown',
+      text: answer.kind === 'refused' ? 'this host, where etcd is down' : 'this host',
+    };
+  }
   // The probe of the own port stands for no path between two members, so its certificate errors say nothing.
   const isTelling =
     answer !== undefined && !/^(?:member|other-cluster|tls-fails|hangs-up|untested)$/u.test(answer.kind);
@@ -100,7 +107,7 @@ function describeOutgoing(row: PeerRow, own: MemberEvidence | undefined): PathCe
     return works(`etcd is connected${isReached(row) ? '' : `; a new connection: ${describeAnswer(answer)}`}`);
   }
   if (dialError !== undefined && (answer.kind === 'member' || answer.kind === 'untested')) {
-    return fails('answers etcdscope, but not etcd');
+    return fails('etcd logs that its calls fail');
   }
   if (answer.kind === 'member') {
     return works(`this cluster${describeListing(answer.members, own)}`);
@@ -129,7 +136,7 @@ function describeListing(members: readonly KnownMember[], own: MemberEvidence | 
 export function describeAnswer(answer: PeerAnswer): string {
   switch (answer.kind) {
     case 'unknown-name':
-      return 'the name does not resolve';
+      return answer.isFinal ? 'the name does not resolve' : 'the resolver does not answer';
     case 'no-route':
       return 'the network is unreachable';
     case 'refused':
@@ -150,7 +157,7 @@ export function describeAnswer(answer: PeerAnswer): string {
     case 'member':
       return 'this cluster';
     case 'untested':
-      return 'TLS needs the peer certificate';
+      return 'TLS was not tested';
   }
 }
 

@@ -129,7 +129,7 @@ function judgeDownVoters(evidence: ClusterEvidence, down: Group<MemberEvidence>)
   const isSilent = down.every((member) => findPeerRow(evidence, member)?.answer.kind === 'silent');
   const ifRunning = message`if etcd runs there, look for a firewall: ${onOtherHost('triage')} on that host names its rule`;
   const check = down.every(isUnpublished)
-    ? message`run ${onOtherHost('triage')}, which shows why the first start fails`
+    ? message`run ${onOtherHost('triage')}, which shows why it has not started`
     : describeFirstChecks(evidence);
   return {
     severity: 'warning',
@@ -346,8 +346,8 @@ function blameAddress(
             'etcd rejects these calls, because its certificate lacks that address',
           ],
           ...joinAdvice(
-            removal(''),
-            message`on its host, run ${onOtherHost('triage')}, which shows how to join again`,
+            message`on its host, run ${onOtherHost('triage')}, which tells NAT from a wrong address, and shows how to join`,
+            removal('if it was added with a wrong address, '),
           ),
         }),
   };

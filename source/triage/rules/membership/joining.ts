@@ -1,6 +1,7 @@
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { isUnstarted, memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findOwnLog } from '../../evidence/host/own-member.js';
+import { findPeerRow } from '../../evidence/peers/answers.js';
 import { type Finding, isAbout } from '../../result/finding.js';
 
 /** The members that were added within the last minute, as far as this host's log shows. */
@@ -15,7 +16,10 @@ export function downgradeJoinWarning<F extends Finding>(evidence: ClusterEvidenc
     const isOfMember =
       finding.code === 'member-unreachable' ||
       finding.code === 'learner-down' ||
-      (finding.code === 'member-never-started' && member.isLearner && isUnstarted(member));
+      (finding.code === 'member-never-started' &&
+        member.isLearner &&
+        isUnstarted(member) &&
+        findPeerRow(evidence, member)?.rejected === undefined);
     return isOfMember
       ? isAbout(finding, memberLabel(member)) && (finding.members?.length ?? 1) === 1
       : finding.code === 'even-member-count';

@@ -1,6 +1,8 @@
 /** The title and the steps if two members refuse each other's peer certificates, or the source of each other's calls. */
 
+import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { findUrlHost } from '../../../host/network/address-syntax.js';
 import { message, setting, type Text } from '../../../messages/message.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
 import { namesOf } from '../../evidence/cluster/responding-members.js';
@@ -27,7 +29,7 @@ function findOddSide({
     return { reason: `this host works with ${namesOf(working)}`, place: hosts };
   }
   return group.length > 1 && evidence.quorumRead.known
-    ? { reason: `${names} work with each other`, place: 'this host' }
+    ? { reason: `the members ${names} work with each other`, place: 'this host' }
     : undefined;
 }
 
@@ -40,6 +42,7 @@ export function adviseOnCertificates(subject: Subject, { by, reason }: Certifica
   const has = (one: string, several: string): string => (isOwn ? one : choose(one, several));
   const refuser = (verb: string): string =>
     isOwn ? `${names} ${choose(`does not`, `do not`)} ${verb}` : `this host does not ${verb}`;
+  const addresses = formatList(subject.group.map(({ url }) => safeText(findUrlHost(url))));
   const owner = isOwn ? 'this host' : hosts;
   const odd = findOddSide(subject);
   const onOddSide = (step: Text): Text =>
@@ -54,7 +57,7 @@ export function adviseOnCertificates(subject: Subject, { by, reason }: Certifica
         title: `${refuser('trust')} the CA of ${refused}`,
         next: [
           onOddSide(
-            message`put the CA of the other members into ${trustedCa}, and a certificate that it has signed into ${certificate}. A new CA with the old name is another CA`,
+            message`put ${odd === undefined ? 'one CA for all members' : 'the CA of the other members'} into ${trustedCa}, and a certificate that it has signed into ${certificate}. A new CA with the old name is another CA`,
           ),
           'restart etcd where the CA file has changed, because it reads that file only at its start',
         ],
@@ -67,7 +70,16 @@ export function adviseOnCertificates(subject: Subject, { by, reason }: Certifica
     case 'address':
       return {
         title: `${refused} ${has('lacks its address', 'lack their addresses')}`,
-        next: reissue('whose SANs have the address of its peer URL'),
+        next: listSteps(
+          reissue(
+            isOwn
+              ? 'whose SANs have its address'
+              : `whose SANs have its address in the member list (${addresses})`,
+          ),
+          odd === undefined
+            ? 'check the certificates of the other members in the same way, including this host’s'
+            : '',
+        ),
       };
     case 'usage':
       return {
@@ -90,7 +102,7 @@ export function adviseOnCertificates(subject: Subject, { by, reason }: Certifica
         next: listSteps(
           message`on ${hosts}, run ${onOtherHost('triage')}, which shows the reason from the other side`,
           onOddSide(
-            message`check ${trustedCa}, ${allowedNames}, and the CA, dates, name and key usages of ${certificate}`,
+            message`check ${trustedCa}, ${allowedNames}, and the CA, dates, name, SANs and key usages of ${certificate}`,
           ),
         ),
       };

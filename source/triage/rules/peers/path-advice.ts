@@ -87,7 +87,7 @@ export function adviseOnPaths(evidence: ClusterEvidence, group: Group<BrokenPath
 const adviseOnNames = (title: string, group: readonly BrokenPath[]): PathAdvice => ({
   title,
   next: `repair DNS or /etc/hosts on the hosts of all members. ${reconnection}, unless etcd's container has its own copy of that file`,
-  commands: group.map(({ url }) => hostCommand('getent', 'hosts', parseEndpointUrl(url)?.host ?? '')),
+  commands: group.map(({ url }) => hostCommand('getent', 'ahosts', parseEndpointUrl(url)?.host ?? '')),
 });
 
 const listPorts = (group: readonly BrokenPath[]): readonly number[] =>

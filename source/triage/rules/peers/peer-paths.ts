@@ -100,7 +100,8 @@ function identifyFault({ fault }: BrokenPath): string {
 /** The facts that have no room in the table. */
 function listDetails(evidence: ClusterEvidence, { member, fault }: BrokenPath): Facts {
   const { answer, rejected, dialError, sign } = findPeerRow(evidence, member) ?? {};
-  const logged = rejected?.line ?? dialError?.line;
+  const isOfDial = fault.step === 'certificate' && fault.refusal === dialError?.refusal;
+  const logged = (isOfDial ? dialError : rejected)?.line;
   switch (fault.step) {
     case 'certificate':
       return answer?.kind === 'tls-fails'
