@@ -8,8 +8,14 @@ interface Setting {
   readonly value: string | undefined;
 }
 
+/** Marks a step that restarts etcd. It prints nothing, and triage adds whether the quorum holds meanwhile. */
+export interface RestartMark {
+  /** The labels of the members. Undefined for the members that the finding is about. */
+  readonly restarted: readonly string[] | undefined;
+}
+
 /** A string is prose or the user's data. No renderer looks into it. */
-export type Part = string | TypedCommand | Setting;
+export type Part = string | TypedCommand | Setting | RestartMark;
 
 /**
  * Plain data, despite `symbol`: the compiler refuses a symbol in a template string and next to `+`, where a message would
@@ -17,7 +23,7 @@ export type Part = string | TypedCommand | Setting;
  */
 type Message = { readonly parts: readonly Part[] } & symbol;
 
-/** A text without commands and settings is always a string. */
+/** A text that has only prose is always a string. */
 export type Text = string | Message;
 
 type Unrendered =
@@ -42,6 +48,11 @@ declare global {
 }
 
 export const setting = (flag: string, value?: string): Setting => ({ flag, value });
+
+export const markRestart = (restarted?: readonly string[]): RestartMark => ({ restarted });
+
+export const isRestartMark = (part: Part): part is RestartMark =>
+  typeof part !== 'string' && 'restarted' in part;
 
 export const isCommand = (part: Part): part is TypedCommand => typeof part !== 'string' && 'program' in part;
 

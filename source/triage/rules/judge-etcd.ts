@@ -52,6 +52,7 @@ import { refusalsRule } from './refusals/refusals.js';
 import { type CodeOf, runRule } from './rule.js';
 import { sqlStoreRules } from './sql-store/judge.js';
 import { adviseForPods } from './steps/pods.js';
+import { addRestartNote } from './steps/restart-note.js';
 import { stopMemberFirst } from './steps/stop-first.js';
 import { hotKeysRule } from './writes/hot-keys.js';
 
@@ -142,7 +143,10 @@ function judgeView(evidence: ClusterEvidence): readonly Finding<EtcdRule>[] {
     sortWorstFirst(explainSymptoms(ofRaft, hasResponse ? findings : findings.map(shortenUnknown))),
   );
   return stopMemberFirst(ordered, ofRaft).map((finding) =>
-    placeAdvice(adviseForPods(addSuspects(finding, evidence), ofRaft), findHostEtcd(evidence)?.settingPlace),
+    placeAdvice(
+      addRestartNote(adviseForPods(addSuspects(finding, evidence), ofRaft), ofRaft),
+      findHostEtcd(evidence)?.settingPlace,
+    ),
   );
 }
 

@@ -1,3 +1,4 @@
+import { markRestart, message } from '../../../messages/message.js';
 import type { Distribution } from '../distribution.js';
 import { describeK0sJoin, describeK0sRecovery, type K0s, usualK0sUnit } from '../procedures/k0s.js';
 import { toWord } from '../procedures/script.js';
@@ -13,7 +14,7 @@ export function defineK0s(installation: K0s): Distribution {
     derivesSettings: true,
     clientReach: 'own-host',
     renewal: {
-      text: 'restart k0s, which makes new certificates',
+      text: message`restart k0s, which makes new certificates${markRestart()}`,
       command: `systemctl restart ${toWord(unit)}`,
     },
     describeJoin: (host) => describeK0sJoin(installation, host),

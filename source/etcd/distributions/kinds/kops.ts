@@ -1,4 +1,4 @@
-import { message } from '../../../messages/message.js';
+import { markRestart, message } from '../../../messages/message.js';
 import { hostCommand, shellCommand } from '../../../messages/typed-command.js';
 import type { Distribution, Renewal } from '../distribution.js';
 import type { ManagerSettings } from '../installation.js';
@@ -34,7 +34,7 @@ export const defineKops = (settings: ManagerSettings): Distribution => ({
   }),
   isManaged: true,
   renewal: {
-    text: 'end etcd-manager, which makes new certificates when the kubelet starts it again',
+    text: message`end etcd-manager, which makes new certificates when the kubelet starts it again${markRestart()}`,
     command: endManager(settings.cluster?.name),
   },
   clientRenewal: replaceMachines,

@@ -2,7 +2,7 @@ import { findCertificateDirectory } from '../../../host/credentials/directory.js
 import { kubeconfigPath, pairPath } from '../../../host/credentials/kubeadm.js';
 import { flagsFile } from '../../../host/kubelet/kubeadm-paths.js';
 import { manifestDirectory } from '../../../host/manifests/directory.js';
-import { message } from '../../../messages/message.js';
+import { markRestart, message } from '../../../messages/message.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import type { ControlPlane, Distribution } from '../distribution.js';
 import { describeExternalJoin, describeMasterJoin } from '../procedures/kubeadm.js';
@@ -16,7 +16,7 @@ export const defineKubeadm = (manifest = usualEtcdManifest, isExternal = false):
   clientReach: 'everywhere',
   canMove: true,
   renewal: {
-    text: 'renew it and restart the control plane. If ~/.kube/config is a copy of admin.conf, copy it again afterwards',
+    text: message`renew it and restart the control plane. If ~/.kube/config is a copy of admin.conf, copy it again afterwards${markRestart()}`,
     // Linux cuts the name of a process to 15 characters.
     command:
       "kubeadm certs renew all && pkill --ns 1 --nslist net -x 'etcd|kube-apiserver|kube-controller|kube-scheduler'",

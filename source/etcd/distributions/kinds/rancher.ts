@@ -1,3 +1,4 @@
+import { markRestart, message } from '../../../messages/message.js';
 import type { Distribution } from '../distribution.js';
 import {
   describeRancherJoin,
@@ -21,7 +22,7 @@ function defineRancher(installation: RancherInstallation) {
     uploader: kind,
     quota: `etcd-arg: quota-backend-bytes=BYTES in ${server?.configFile ?? `/etc/rancher/${kind}/config.yaml`}`,
     renewal: {
-      text: 'renew it and restart the control plane',
+      text: message`renew it and restart the control plane${markRestart()}`,
       command: formatRancherRenewal(installation),
     },
     dataPlaces: [`${data}/server/db/etcd`],

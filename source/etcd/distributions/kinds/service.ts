@@ -1,11 +1,11 @@
-import { message, setting } from '../../../messages/message.js';
+import { markRestart, message, setting } from '../../../messages/message.js';
 import { renderPlain } from '../../../messages/render.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import type { Distribution } from '../distribution.js';
 import { observeUnit, superviseUnit } from '../supervisors/unit.js';
 import { remoteSupervisor, superviseUnknown } from '../supervisors/unknown.js';
 
-export const renewByHand = 'renew it with the tool that created it, then restart etcd';
+export const renewByHand = message`renew it with the tool that created it, then restart etcd${markRestart()}`;
 
 export function defineService(unit: string | undefined): Distribution {
   const plain = {
@@ -30,7 +30,7 @@ export const remoteDistribution: Distribution = {
   supervise: () => remoteSupervisor,
   isManaged: false,
   renewal: {
-    text: message`renew it with the tool that created it (${hostCommand('kubeadm', 'certs', 'renew', 'all')} on a kubeadm master), then restart etcd`,
+    text: message`renew it with the tool that created it (${hostCommand('kubeadm', 'certs', 'renew', 'all')} on a kubeadm master), then restart etcd${markRestart()}`,
   },
   quota: message`${setting('quota-backend-bytes')}`,
 };

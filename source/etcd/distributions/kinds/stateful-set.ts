@@ -1,4 +1,4 @@
-import { message, setting } from '../../../messages/message.js';
+import { markRestart, message, setting } from '../../../messages/message.js';
 import type { Distribution } from '../distribution.js';
 import type { StatefulSet } from '../installation.js';
 import { describePodJoin } from '../procedures/stateful-set.js';
@@ -8,7 +8,9 @@ export const defineStatefulSet = (set: StatefulSet): Distribution => ({
   supervise: () => superviseStatefulSet(set),
   isManaged: true,
   addsMembers: false,
-  renewal: { text: 'renew it in its Secret with the tool that created it, then restart the pod' },
+  renewal: {
+    text: message`renew it in its Secret with the tool that created it, then restart the pod${markRestart()}`,
+  },
   quota: message`${setting('quota-backend-bytes')} in the StatefulSet ${set.name}`,
   describeJoin: (host) => describePodJoin(set, host),
 });

@@ -3,7 +3,7 @@ import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { findFailure } from '../../../host/probe-result.js';
-import { joinTexts, message, setting } from '../../../messages/message.js';
+import { joinTexts, markRestart, message, setting } from '../../../messages/message.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { countUnseenVoters, type Margin, measureMargin } from '../../evidence/cluster/margin.js';
@@ -273,7 +273,7 @@ function explainDefaultListener(evidence: ClusterEvidence): Pick<Verdict, 'why' 
   return urls === defaultListener && !isManagedCluster(evidence)
     ? {
         why: `etcd listens only on its default, ${defaultListener}, so this host refuses clients on other hosts`,
-        next: message`if they need it, add an address of this host to ${setting('listen-client-urls')} and ${setting('advertise-client-urls')}, and restart etcd`,
+        next: message`if they need it, add an address of this host to ${setting('listen-client-urls')} and ${setting('advertise-client-urls')}, and restart etcd${markRestart()}`,
       }
     : undefined;
 }

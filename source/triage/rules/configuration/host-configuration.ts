@@ -5,7 +5,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { findValue } from '../../../host/probe-result.js';
-import { message, setting } from '../../../messages/message.js';
+import { markRestart, message, setting } from '../../../messages/message.js';
 import { hostCommand, onExamined, onOtherHost, onThisHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { listRequiredUnstartedVoters } from '../../evidence/cluster/quorum.js';
@@ -145,7 +145,7 @@ function judgeClearTextPort(evidence: ClusterEvidence): Verdict<Code> | undefine
     code: 'clear-text-client-url',
     link: 'none',
     why: `${isLocal ? 'every user of this host' : 'anybody who reaches that port'} can read and write all keys, unless authentication is enabled`,
-    next: 'if no client needs it, change http to https in listen-client-urls, and restart the member',
+    next: message`if no client needs it, change http to https in listen-client-urls, and restart the member${markRestart()}`,
   };
 }
 
@@ -164,7 +164,7 @@ function judgeGateway(evidence: ClusterEvidence): Verdict<Code> | undefined {
     code: 'json-gateway-off',
     link: 'none',
     why: 'HTTP clients, such as Patroni and APISIX, get 404 for every request below /v3/',
-    next: message`if a client needs it, set ${setting('enable-grpc-gateway', 'true')}, and restart the member`,
+    next: message`if a client needs it, set ${setting('enable-grpc-gateway', 'true')}, and restart the member${markRestart()}`,
   };
 }
 

@@ -21,6 +21,8 @@ const localRules: readonly RuleId[] = [
   'slow-requests',
 ];
 
+export const isLocalRule = (rule: RuleId): boolean => localRules.includes(rule);
+
 /**
  * Keeps the findings of a local rule for each installation. For any other rule and subject, one view decides: the view
  * of that member if it is local, and else the first view with the worst finding.
@@ -34,7 +36,7 @@ export function joinLocalFindings<Id extends RuleId>(
   const groups = Map.groupBy(all, ({ finding }) => `${finding.rule} ${finding.subject}`);
   return [...groups.values()].flatMap((group) => {
     const [worst] = sortWorstFirst(group.map(({ finding }) => finding));
-    if (worst !== undefined && localRules.includes(worst.rule)) {
+    if (worst !== undefined && isLocalRule(worst.rule)) {
       return group.map(({ finding, name }) => addName(finding, name));
     }
     const deciding =

@@ -8,7 +8,7 @@ import { reloadUnits } from '../../../etcd/distributions/supervisors/unit.js';
 import { isLoopback, isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { formatAddress } from '../../../host/network/flag-urls.js';
 import { findValue } from '../../../host/probe-result.js';
-import { joinTexts, message, setting } from '../../../messages/message.js';
+import { joinTexts, markRestart, message, setting } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import type { MissedListener } from '../../evidence/host/evidence.js';
@@ -85,10 +85,6 @@ function adviseRestart(etcd: HostEtcd | undefined): Advice | undefined {
   const { etcdUnit, manifest, restart } = supervisorOf(etcd);
   const reload = etcdUnit === undefined ? [] : [reloadUnits.command];
   return manifest === undefined
-    ? buildStep(
-        'restart etcd while no other member is down',
-        ...reload,
-        ...restart().map(({ command }) => command),
-      )
+    ? buildStep(message`restart etcd${markRestart()}`, ...reload, ...restart().map(({ command }) => command))
     : undefined;
 }

@@ -14,6 +14,7 @@ import { adviseClockFirst } from '../host/clock.js';
 import { findFaults, judgeLink } from '../link.js';
 import { type CodeOf, type KubernetesVerdict, runRule } from '../rule.js';
 import { addKubectlTarget } from '../steps/kubectl-target.js';
+import { addRestartNote } from '../steps/restart-note.js';
 import { stopMemberFirst } from '../steps/stop-first.js';
 import { bypassRule } from './bypass.js';
 import { etcdRule } from './etcd.js';
@@ -81,7 +82,9 @@ export function judgeKubernetes(evidence: KubernetesEvidence): readonly Kubernet
     .toSorted((a, b) => a.rank - b.rank || a.place - b.place)
     .map(({ finding }) => addKubectlTarget(addSuspects(finding, evidence), evidence));
   const judged = findings.filter(({ rule }) => evidence.unread === undefined || hostRules.includes(rule));
-  return stopMemberFirst(sortWorstFirst(judged), evidence.etcd, true);
+  return stopMemberFirst(sortWorstFirst(judged), evidence.etcd, true).map((finding) =>
+    addRestartNote(finding, evidence.etcd),
+  );
 }
 
 export const buildKubernetesChain = (evidence: KubernetesEvidence, findings: readonly Finding[]): Chain =>

@@ -3,6 +3,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { addDropIn } from '../../../etcd/distributions/supervisors/unit.js';
 import type { UnitLimit } from '../../../host/logs/run-end.js';
 import { findValue } from '../../../host/probe-result.js';
+import { markRestart, message } from '../../../messages/message.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
@@ -53,9 +54,7 @@ function judgeUnitLimit(evidence: ClusterEvidence): readonly Verdict<'unit-ends-
         cost.kind === 'outage'
           ? `restart the unit later. For now, ${cost.reason}`
           : buildStep(
-              cost.kind === 'pause'
-                ? `restart the unit. ${cost.reason}`
-                : 'restart the unit, on one host at a time',
+              message`restart the unit, on one host at a time${markRestart()}`,
               hostCommand('systemctl', 'restart', unit.name),
             ),
       ),

@@ -4,7 +4,7 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { listStartCommands } from '../../../etcd/distributions/printed-steps.js';
 import { findValue } from '../../../host/probe-result.js';
-import { message, setting } from '../../../messages/message.js';
+import { markRestart, message, setting } from '../../../messages/message.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
@@ -58,10 +58,10 @@ function describeRemoval(evidence: ClusterEvidence, leftOver: readonly MemberEvi
   const local = findLocal(evidence);
   return findValue(local?.leftOver)?.inV2Store === 'after-restart'
     ? {
-        next: `${danger}. Restart ${name}, then triage shows how to remove them`,
+        next: message`${danger}. Restart ${name}${markRestart([name])}, then triage shows how to remove them`,
         commands: local?.etcd === undefined ? [] : listStartCommands(local.etcd, 'running'),
       }
     : {
-        next: message`${danger} unless it was started from a Raft snapshot that 3.6 wrote. Restart ${name} with ${setting('snapshot-count', '1')}, and again without it. Then triage shows how to remove them`,
+        next: message`${danger} unless it was started from a Raft snapshot that 3.6 wrote. Restart ${name}${markRestart([name])} with ${setting('snapshot-count', '1')}, and again without it. Then triage shows how to remove them`,
       };
 }

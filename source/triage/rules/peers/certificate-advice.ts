@@ -3,9 +3,9 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { findUrlHost } from '../../../host/network/address-syntax.js';
-import { message, setting, type Text } from '../../../messages/message.js';
+import { markRestart, message, setting, type Text } from '../../../messages/message.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
-import { namesOf } from '../../evidence/cluster/responding-members.js';
+import { memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
 import { findPeerTable, listReachedMembers } from '../../evidence/peers/answers.js';
 import { listBrokenPaths } from '../../evidence/peers/broken-paths.js';
 import type { CertificateRefusal } from '../../evidence/peers/evidence.js';
@@ -44,6 +44,7 @@ export function adviseOnCertificates(subject: Subject, { by, reason }: Certifica
     isOwn ? `${names} ${choose(`does not`, `do not`)} ${verb}` : `this host does not ${verb}`;
   const addresses = formatList(subject.group.map(({ url }) => safeText(findUrlHost(url))));
   const owner = isOwn ? 'this host' : hosts;
+  const peers = subject.group.map(({ member }) => memberLabel(member));
   const odd = findOddSide(subject);
   const onOddSide = (step: Text): Text =>
     odd === undefined
@@ -59,7 +60,7 @@ export function adviseOnCertificates(subject: Subject, { by, reason }: Certifica
           onOddSide(
             message`put ${odd === undefined ? 'one CA for all members' : 'the CA of the other members'} into ${trustedCa}, and a certificate that it has signed into ${certificate}. A new CA with the old name is another CA`,
           ),
-          'restart etcd where the CA file has changed, because it reads that file only at its start',
+          message`restart etcd where the CA file has changed, because it reads that file only at its start${markRestart(odd?.place === hosts ? peers : undefined)}`,
         ],
       };
     case 'expired':
@@ -89,12 +90,12 @@ export function adviseOnCertificates(subject: Subject, { by, reason }: Certifica
     case 'name':
       return {
         title: `${refuser('allow')} the name in ${refused}`,
-        next: message`${odd?.place === hosts ? message`${odd.reason}, so ${reissue('with an allowed name')}. Or ` : ''}correct ${allowedNames} on this host, and restart etcd. It must fit the certificates of all members`,
+        next: message`${odd?.place === hosts ? message`${odd.reason}, so ${reissue('with an allowed name')}. Or ` : ''}correct ${allowedNames} on this host, and restart etcd${markRestart()}. It must fit the certificates of all members`,
       };
     case 'missing':
       return {
         title: `${isOwn ? 'this host calls' : `${names} ${choose('calls', 'call')}`} without a peer certificate`,
-        next: message`on ${owner}, set ${certificate} and ${setting('peer-key-file')}, and restart etcd`,
+        next: message`on ${owner}, set ${certificate} and ${setting('peer-key-file')}, and restart etcd${markRestart(isOwn ? undefined : peers)}`,
       };
     case 'unknown':
       return {

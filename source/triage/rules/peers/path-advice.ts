@@ -5,11 +5,11 @@ import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
-import { message, setting, type Text } from '../../../messages/message.js';
+import { markRestart, message, setting, type Text } from '../../../messages/message.js';
 import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
-import { namesOf } from '../../evidence/cluster/responding-members.js';
+import { memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
 import { findHostEtcd, findMemberOnHost, isManagedCluster } from '../../evidence/host/own-member.js';
 import { findPeerTable } from '../../evidence/peers/answers.js';
 import { type BrokenPath, listBrokenPaths, type PathFault } from '../../evidence/peers/broken-paths.js';
@@ -189,7 +189,7 @@ function adviseOnDial({ evidence, names }: Subject, { proxy, refusal }: DialErro
       title,
       next: [
         'check the environment of etcd: with HTTP_PROXY or HTTPS_PROXY, NO_PROXY must name all members',
-        'check DNS inside its container. Restart etcd after an edit',
+        message`check DNS inside its container. Restart etcd after an edit${markRestart()}`,
       ],
     };
   }
@@ -214,7 +214,7 @@ function adviseOnDial({ evidence, names }: Subject, { proxy, refusal }: DialErro
 
 /** The member list does not fit the member's port. */
 function adviseOnListedUrl(
-  { evidence, names, hosts, choose }: Subject,
+  { evidence, group, names, hosts, choose }: Subject,
   step: 'loopback' | 'moved' | 'scheme' | 'no-peer-port',
 ): PathAdvice {
   const isWorking = hasQuorum(evidence);
@@ -233,7 +233,7 @@ function adviseOnListedUrl(
       return {
         title: `the member list has another scheme than the peer port of ${names}`,
         next: isWorking
-          ? message`one member at a time, restart ${names} with the listed scheme in ${listenPeerUrls}, or change the list with ${updatePeerUrl}. For https, all members need their peer certificates first`
+          ? message`one member at a time, restart ${names}${markRestart(group.map(({ member }) => memberLabel(member)))} with the listed scheme in ${listenPeerUrls}, or change the list with ${updatePeerUrl}. For https, all members need their peer certificates first`
           : messageAdvice['peer-scheme'],
       };
     case 'moved':

@@ -10,7 +10,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { isFarBelow } from '../../../etcd/identity/choose-side.js';
 import { findFailure, findValue } from '../../../host/probe-result.js';
-import { message, type Text } from '../../../messages/message.js';
+import { markRestart, message, type Text } from '../../../messages/message.js';
 import { onExamined, onThisHost } from '../../../messages/typed-command.js';
 import { isDefragmenting, waitForDefragmentation } from '../../evidence/cluster/defragmentation.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
@@ -242,7 +242,7 @@ export function describeStart(evidence: ClusterEvidence, down: DownMember): Text
       : `make sure that you have the right manifest before you start ${name} on ${directoryOf(down)}, because ${doubt}`;
   }
   if (isRunning) {
-    return message`the member ${name} runs on this host, but does not serve; ${check}. Unless it is starting or defragmenting, restart it. If that does not help, stop it and run triage again, which then examines its files`;
+    return message`the member ${name} runs on this host, but does not serve; ${check}. Unless it is starting or defragmenting, restart it${markRestart([name])}. If that does not help, stop it and run triage again, which then examines its files`;
   }
   const how =
     supervisorOf(etcd).manifest !== undefined

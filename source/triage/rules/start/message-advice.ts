@@ -1,5 +1,5 @@
 import { endProgramCommand } from '../../../etcd/distributions/steps/pods.js';
-import { message, setting, type Text } from '../../../messages/message.js';
+import { markRestart, message, setting, type Text } from '../../../messages/message.js';
 import { hostCommand, onExamined } from '../../../messages/typed-command.js';
 import type { StartCause } from '../../evidence/start/cause.js';
 import type { CauseId, CorrectableMessageId } from '../../evidence/start/cause-ids.js';
@@ -51,7 +51,7 @@ export const messageAdvice: Readonly<Record<CorrectableMessageId, Text>> = {
     'issue a new peer certificate for the member with that address, and include the address in its SANs',
   'certificate-rejected':
     'check the dates, the SANs and the CA of the peer certificate, and that it allows both server and client use. The log of a peer says which check failed',
-  'peer-scheme': message`on each member, set ${setting('listen-peer-urls')} back to the scheme in the member list, and restart it. To switch the scheme once there is a quorum, run "${onExamined('member', 'update', 'NAME', 'PEER_URL')}" and restart, one member at a time`,
+  'peer-scheme': message`on each member, set ${setting('listen-peer-urls')} back to the scheme in the member list, and restart it${markRestart()}. To switch the scheme once there is a quorum, run "${onExamined('member', 'update', 'NAME', 'PEER_URL')}" and restart, one member at a time`,
   'database-locked':
     'stop any other process that has member/snap/db open. If there is none, wait: a large database takes minutes on a slow disk',
   'not-a-member':

@@ -7,7 +7,7 @@ import { listStartCommands, listStopCommands } from '../../../etcd/distributions
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { reloadUnits } from '../../../etcd/distributions/supervisors/unit.js';
 import { findValue } from '../../../host/probe-result.js';
-import { message, type Text } from '../../../messages/message.js';
+import { markRestart, message, type Text } from '../../../messages/message.js';
 import { hostCommand, isRepairCommand, onExamined, onThisHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum, listRequiredUnstartedVoters } from '../../evidence/cluster/quorum.js';
@@ -456,7 +456,7 @@ function suggestStart(evidence: ClusterEvidence, down: DownMember): Advice {
         commands,
       }
     : {
-        next: `${down.isRunning ? 'restart' : 'start'} ${nameOf(down)}, and leave its data as it is`,
+        next: message`${down.isRunning ? message`restart${markRestart()}` : 'start'} ${nameOf(down)}, and leave its data as it is`,
         commands,
       };
 }

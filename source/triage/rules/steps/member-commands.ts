@@ -9,6 +9,7 @@ import {
   joinTexts,
   listParts,
   mapProse,
+  markRestart,
   message,
   setting,
   type Text,
@@ -28,7 +29,8 @@ export const commandsOf = cacheLast(
     const set = findStatefulSet(evidence);
     if (set !== undefined) {
       const { renewal, quota } = distributionOf(set);
-      return { ...supervisorOf({ installation: set }).commands, renewal, quota };
+      const { commands } = supervisorOf({ installation: set });
+      return { ...commands, restart: message`${commands.restart}${markRestart()}`, renewal, quota };
     }
     const etcd = findHostEtcd(evidence);
     const { commands, log: source } = supervisorOf(etcd);
@@ -37,6 +39,7 @@ export const commandsOf = cacheLast(
     const hasQuotaInFile = file !== undefined && !exceptions?.includes('quota-backend-bytes');
     return {
       ...commands,
+      restart: message`${commands.restart}${markRestart()}`,
       log: joinTexts(
         listParts(commands.log).map((part) =>
           isCommand(part) ? { ...part, log: { name: 'etcd', source } } : part,

@@ -1,7 +1,9 @@
+import { findValue } from '../../../host/probe-result.js';
 import type { UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
 import type { Finding } from '../../result/finding.js';
 import { findWorstSeverity, type Severity, sortWorstFirst } from '../../result/severity.js';
 import { type CodeOf, runRule } from '../rule.js';
+import { addRestartNote } from '../steps/restart-note.js';
 import { authenticationRule, backupRule, healthRule, otherHostsRule } from './cluster.js';
 import { flagsRule } from './flags.js';
 import { storedMembersRule } from './stored-members.js';
@@ -33,7 +35,7 @@ type UpgradeRule = (typeof upgradeRules)[number]['id'];
 export function judgeUpgrade(evidence: UpgradeEvidence): readonly Finding<UpgradeRule>[] {
   return sortWorstFirst(
     upgradeRules.flatMap((rule) => runRule<UpgradeEvidence, UpgradeRule>(rule, evidence)),
-  );
+  ).map((finding) => addRestartNote(finding, findValue(evidence.cluster)));
 }
 
 /**

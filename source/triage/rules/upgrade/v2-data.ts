@@ -3,7 +3,7 @@ import { parseVersion } from '../../../../node-core/shared/etcd-version.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { message, setting } from '../../../messages/message.js';
+import { markRestart, message, setting } from '../../../messages/message.js';
 import { shellCommand } from '../../../messages/typed-command.js';
 import type { UpgradeData, UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
 import { addNote, placeAdvice } from '../advice.js';
@@ -21,7 +21,7 @@ const skipCheckPatch = 13;
 
 /** etcd 3.5 writes a snapshot only after `--snapshot-count` changes, and not when it stops. */
 const renewSnapshot = [
-  message`restart each member once with ${setting('snapshot-count', '1')} and without ${setting('enable-v2')}, so that it writes a new Raft snapshot`,
+  message`restart each member once with ${setting('snapshot-count', '1')} and without ${setting('enable-v2')}, so that it writes a new Raft snapshot${markRestart()}`,
   message`remove ${setting('snapshot-count', '1')} again`,
 ];
 

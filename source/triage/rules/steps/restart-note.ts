@@ -1,0 +1,49 @@
+import { isRestartMark, joinTexts, listParts, type Text } from '../../../messages/message.js';
+import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import { describeRestart, withoutMemberList } from '../../evidence/cluster/restart-cost.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { thisHost } from '../../evidence/kubernetes/names.js';
+import { type Finding, isAbout, joinSteps, listSteps } from '../../result/finding.js';
+import { isLocalRule } from '../host/local-members.js';
+
+/**
+ * Adds to the first step that restarts a member whether the quorum holds without that member now. Such a step has a
+ * `RestartMark`, as `commandsOf(evidence).restart` does.
+ */
+export function addRestartNote<T extends Finding>(finding: T, evidence: ClusterEvidence | undefined): T {
+  const steps = listSteps(finding.next);
+  const first = steps.find((step) => listParts(step).some(isRestartMark));
+  if (first === undefined) {
+    return finding;
+  }
+  const names = listParts(first).find(isRestartMark)?.restarted;
+  const note =
+    evidence === undefined
+      ? withoutMemberList
+      : describeRestart(evidence, listRestarted(finding, evidence, names));
+  const noted = steps.map((step) => joinSteps(dropMarks(step), step === first ? note : undefined));
+  return { ...finding, next: Array.isArray(finding.next) ? noted : joinSteps(noted) };
+}
+
+const dropMarks = (text: Text): Text => joinTexts(listParts(text).filter((part) => !isRestartMark(part)));
+
+/** A mark without names is about the finding's members. The step may be for any member if the finding names none. */
+function listRestarted(
+  finding: Finding,
+  evidence: ClusterEvidence,
+  names: readonly string[] | undefined,
+): readonly MemberEvidence[] {
+  const own = findMemberOnHost(evidence);
+  if (
+    names === undefined &&
+    own !== undefined &&
+    (isLocalRule(finding.rule) || finding.subject === thisHost)
+  ) {
+    return [own];
+  }
+  const named = evidence.members.filter(
+    (member) => names?.includes(memberLabel(member)) ?? isAbout(finding, memberLabel(member)),
+  );
+  return named.length > 0 ? named : evidence.members;
+}
