@@ -115,6 +115,8 @@ test('the data and the WAL are searched where the installation of etcd has them'
 /** Lets the time for the search run out when etcd is asked for a key with `part`. */
 function runOutOfTime(t: TestContext, part: string): NonNullable<Master['onRequest']> {
   const limit = new AbortController();
+  // Node restores two mocks of one method in the wrong order, which leaves the first in place for later tests.
+  t.mock.reset();
   t.mock.method(AbortSignal, 'timeout', () => limit.signal);
   return (key) => key.includes(part) && limit.abort();
 }
