@@ -1,4 +1,5 @@
 import { toBytes } from '../base/bytes/byte-string.js';
+import { startTimeout } from '../base/start-timeout.js';
 import { byteSize, formatCount } from '../base/text/quantities.js';
 import { keyText } from '../base/text/safe-text.js';
 import type { MomentPorts } from './history/find-moment.js';
@@ -40,7 +41,7 @@ export async function measureKinds({
   if (reads === undefined) {
     return undefined;
   }
-  const limit = AbortSignal.timeout(timeMaxMs);
+  const limit = startTimeout(timeMaxMs);
   const either = signal === undefined ? limit : AbortSignal.any([signal, limit]);
   const ports: UsagePorts = { ...reads, signal: either, ...(registryRoots && { registryRoots }) };
   try {

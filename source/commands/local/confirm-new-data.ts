@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { startTimeout } from '../../base/start-timeout.js';
 import type { CommandIo } from '../shared/command.js';
 import { linesText, write } from '../shared/output/write.js';
 
@@ -18,7 +19,7 @@ async function confirm(text: string, io: CommandIo): Promise<void> {
   await write(io.stderr, linesText(lines));
   // Loaded only here, because few starts ask.
   const { requireYes } = await import('../shared/ask-line.js');
-  const timeout = AbortSignal.timeout(responseTimeoutMs);
+  const timeout = startTimeout(responseTimeoutMs);
   const signal = AbortSignal.any([io.signal, timeout]);
   try {
     await requireYes(

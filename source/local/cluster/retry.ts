@@ -1,4 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
+import { startTimeout } from '../../base/start-timeout.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
 
@@ -10,7 +11,7 @@ const finalKinds: readonly EtcdErrorKind[] = ['cancelled', 'unauthenticated', 'p
 
 /** Repeats a call while members reconnect, elect a leader or catch up. Rejects with the last error after 30 s. */
 export async function retryUntilAccepted<Result>(call: () => Promise<Result>): Promise<Result> {
-  const timeout = AbortSignal.timeout(timeoutMs);
+  const timeout = startTimeout(timeoutMs);
   for (;;) {
     try {
       return await call();

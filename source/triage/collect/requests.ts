@@ -1,3 +1,4 @@
+import { startTimeout } from '../../base/start-timeout.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { captureResult, responseTimeoutMs } from '../../etcd/client/capture-result.js';
 import { type MetricsReading, readMetricsPage } from '../../etcd/metrics/reading.js';
@@ -13,10 +14,7 @@ export interface ProbePorts<Client = EtcdClient> {
 
 /** Returns a signal that aborts after `responseTimeoutMs`, for calls that have no timeout option. */
 export const createTimeoutSignal = ({ client, signal }: ProbePorts): AbortSignal =>
-  AbortSignal.any([
-    ...(signal === undefined ? [] : [signal]),
-    AbortSignal.timeout(responseTimeoutMs(client)),
-  ]);
+  AbortSignal.any([...(signal === undefined ? [] : [signal]), startTimeout(responseTimeoutMs(client))]);
 
 /** Asks the member at `endpoint` for its status, whichever cluster it belongs to. */
 export async function requestStatus(

@@ -1,5 +1,6 @@
 /** Compares a manifest with the record of its pod's last run, in the data of this host's member. */
 
+import { startTimeout } from '../../../base/start-timeout.js';
 import { duration } from '../../../base/text/quantities.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { HostFiles } from '../../../host/host-files.js';
@@ -48,7 +49,7 @@ export async function proveManifest(
   file: StaticPodFile,
   prove: (source: RecordSource, file: StaticPodFile) => Promise<ManifestProof> = proveLastRun,
 ): Promise<ManifestProof> {
-  const limit = AbortSignal.timeout(scaleTimeout(readMaxMs));
+  const limit = startTimeout(scaleTimeout(readMaxMs));
   const data =
     etcd?.dataDirectory === undefined
       ? undefined
