@@ -1,6 +1,5 @@
 /** The commands of etcdctl and etcdutl about a cluster or a file. Their output matches those tools. */
 
-import { toMinorVersion } from '../../../node-core/shared/etcd-version.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import {
   DowngradeRequest_DowngradeAction as Action,
@@ -8,6 +7,7 @@ import {
 } from '../../../proto/generated/etcdserverpb.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { programVersion } from '../../base/version.js';
+import { explainOldDowngrade } from '../../etcd/client/older-members.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { onExamined } from '../../messages/typed-command.js';
 import { disarmAlarm } from '../change/disarm.js';
@@ -77,11 +77,9 @@ export const downgradeCommand: Command = {
     if ((action === 'cancel') !== (version === undefined)) {
       throw new UsageError(`usage: etcdscope downgrade ${downgradeCommand.operands}`);
     }
-    // etcd 3.5 validates and stores this request, but cannot carry it out. The servers refuse every other wrong version.
-    if (toMinorVersion(version ?? '') === '3.4') {
-      throw new ExpectedError(
-        'etcd 3.5 cannot enable a downgrade to 3.4, and its members would then start on neither version: instead, save a snapshot, turn authentication off and delete all users, then restart one member after another on etcd 3.4.32 or later with --next-cluster-version-compatible',
-      );
+    const refusal = explainOldDowngrade(version ?? '');
+    if (refusal !== undefined) {
+      throw new ExpectedError(refusal);
     }
     if (action !== 'enable' && action !== 'cancel') {
       return runAsEtcdctl('downgrade', invocation);

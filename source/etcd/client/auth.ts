@@ -1,12 +1,22 @@
 import { AuthService } from '../../../proto/generated/etcdserverpb.js';
 import type { AuthApi } from './api.js';
+import { attemptUnaryCall } from './attempt.js';
 import { type CallPolicy, quorumReadPolicy, writePolicy } from './call-policy.js';
 import type { Caller } from './caller.js';
+import { protectOldMembers } from './older-members.js';
+
+const crash =
+  "crash on it: finish the upgrade first. etcdscope's own auth status is safe in its default format";
+/** etcd 3.5 proposes only the hash of a password, in a field that 3.4 ignores. */
+const emptyPassword = 'store an empty password: finish the upgrade first, or send it to a member of 3.4';
 
 export function authApi(caller: Caller): AuthApi {
   return {
-    status: (options) =>
-      caller.callUnary(AuthService.authStatus, {}, quorumReadPolicy('auth status'), options),
+    status: (options = {}) =>
+      caller.call(quorumReadPolicy('auth status'), options, async (attempt) => {
+        await protectOldMembers(attempt, 'auth status', crash);
+        return attemptUnaryCall(AuthService.authStatus, {}, attempt);
+      }),
     enable: (options) => caller.callUnary(AuthService.authEnable, {}, writePolicy('auth enable'), options),
     disable: (options) => caller.callUnary(AuthService.authDisable, {}, writePolicy('auth disable'), options),
     isOff: (options) => caller.isAuthOff(options),
@@ -21,20 +31,23 @@ const withUser = (policy: CallPolicy): CallPolicy => ({ ...policy, namesUser: tr
 
 function userApi(caller: Caller) {
   return {
-    userAdd: (request, options) =>
-      caller.callUnary(AuthService.userAdd, request, writePolicy('user add'), options),
+    userAdd: (request, options = {}) =>
+      caller.call(writePolicy('user add'), options, async (attempt) => {
+        if (request.options?.noPassword !== true) {
+          await protectOldMembers(attempt, 'user add', emptyPassword);
+        }
+        return attemptUnaryCall(AuthService.userAdd, request, attempt);
+      }),
     userGet: (name, options) =>
       caller.callUnary(AuthService.userGet, { name }, withUser(quorumReadPolicy('user get')), options),
     userList: (options) => caller.callUnary(AuthService.userList, {}, quorumReadPolicy('user list'), options),
     userDelete: (name, options) =>
       caller.callUnary(AuthService.userDelete, { name }, withUser(writePolicy('user delete')), options),
-    userChangePassword: (request, options) =>
-      caller.callUnary(
-        AuthService.userChangePassword,
-        request,
-        withUser(writePolicy('user passwd')),
-        options,
-      ),
+    userChangePassword: (request, options = {}) =>
+      caller.call(withUser(writePolicy('user passwd')), options, async (attempt) => {
+        await protectOldMembers(attempt, 'user passwd', emptyPassword);
+        return attemptUnaryCall(AuthService.userChangePassword, request, attempt);
+      }),
     userGrantRole: (user, role, options) =>
       caller.callUnary(
         AuthService.userGrantRole,

@@ -45,6 +45,7 @@ import { Link } from './link.js';
 import { LoginGate } from './login-gate.js';
 import { MemberProbes, type MemberProbesParts } from './member-probes.js';
 import { readMetricsPage } from './metrics-page.js';
+import { sendDowngrade } from './older-members.js';
 import { Pool } from './pool.js';
 import { type ProbeOptions, probe } from './probe.js';
 import { ReadQueue } from './read-queue.js';
@@ -417,7 +418,7 @@ function maintenanceApi(
     moveLeader: (targetID, options) =>
       caller.callUnary(MaintenanceService.moveLeader, { targetID }, writePolicy('move-leader'), options),
     downgrade: (request, options) =>
-      caller.callUnary(MaintenanceService.downgrade, request, writePolicy('downgrade'), options),
+      caller.call(writePolicy('downgrade'), options ?? {}, (attempt) => sendDowngrade(request, attempt)),
     snapshot,
   };
 }
