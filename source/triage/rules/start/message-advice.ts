@@ -26,8 +26,7 @@ export const messageAdvice: Readonly<Record<CorrectableMessageId, Text>> = {
   'config-file': 'correct the file that --config-file names',
   'wrong-owner':
     'make the user of etcd the owner of the data directory, with mode 700. If the owner is right, check SELinux and the mount',
-  'version-mismatch':
-    'start the version that wrote the data. To return to the older version, then follow the downgrade procedure of etcd',
+  'version-mismatch': message`start the version that wrote the data. To return to the older version, then run "${onExamined('downgrade', 'enable', 'VERSION')}", which shows the steps`,
   'cluster-version': 'start the minor version of etcd that the other members run',
   'v2-data': message`go back to etcd 3.5, with ${setting('enable-v2')}. "${onExamined('check', 'upgrade', '3.6')}" then shows how to remove the v2 data`,
   'leftover-learners': message`after an upgrade to 3.6: go back to 3.5.26 or later, which repairs the member list, then upgrade again. Otherwise raise ${setting('max-learners')}`,
