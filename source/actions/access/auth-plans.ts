@@ -7,6 +7,7 @@ import type { PlanCheck } from '../plans/plan.js';
 import { cautionCheck, failCheck, passCheck } from '../plans/plan-checks.js';
 import type { AuthChange } from './change.js';
 import { type AccountContext, type Drafted, skipPlan } from './draft.js';
+import { previewLockout } from './lockout.js';
 import { rootName } from './rights.js';
 import { createRoleAddition } from './role-plans.js';
 import { verifyPassword } from './stored-password.js';
@@ -37,17 +38,21 @@ async function draftEnabling(proof: UserCredentials | undefined, context: Accoun
   const root = await accounts.findUser(rootName);
   const lacksRole = root !== undefined && !root.roles.includes(rootName);
   const addsRole = lacksRole && (await accounts.findRole(rootName)) === undefined;
+  const lockout = await previewLockout(context);
   return {
     kind: 'draft',
     title: 'Turn authentication on',
+    found: lockout.found,
     happens: [
       ...(lacksRole ? ['The user root gets the role root, which allows everything.'] : []),
       'From then on etcd refuses every client without a login, and each user has only the keys of its roles.',
     ],
-    checks:
-      root === undefined
+    checks: [
+      ...(root === undefined
         ? [failCheck('there is no user root, and etcd needs one')]
-        : await checkOperator(proof, context),
+        : await checkOperator(proof, context)),
+      ...lockout.checks,
+    ],
     ...(root === undefined ? { next: [onExamined('user', 'add', rootName)] } : {}),
     undo: 'Only a user with the role root can turn it off again: auth disable --user root',
     words: ['auth', 'enable'],

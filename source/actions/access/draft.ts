@@ -10,7 +10,8 @@ import type { AccountReader, AuthState } from './accounts.js';
 import type { CertificateLogins } from './certificate-logins.js';
 
 /** The part of a plan that differs between the changes. */
-export interface Draft extends Pick<MaintenancePlan, 'title' | 'happens' | 'undo' | 'undoCommands'> {
+export interface Draft
+  extends Pick<MaintenancePlan, 'title' | 'found' | 'happens' | 'undo' | 'undoCommands'> {
   readonly kind: 'draft';
   readonly checks?: MaintenancePlan['checks'];
   readonly next?: Script;

@@ -20,12 +20,12 @@ export const authCommand = createActionCommand(
     name: 'auth',
     summary: 'show, enable or disable authentication',
     description:
-      'Before it enables authentication, etcdscope checks that you and the API server of Kubernetes can still log in.',
+      'Before it enables authentication, etcdscope checks that you and the API server of Kubernetes can still log in. It also lists the users with their keys, and the recently written prefixes that no role covers.',
     flags: [createBypassFlag('enable')],
     examples: {
       'etcdscope auth status': 'show whether etcd requires a login',
       'etcdscope auth enable --user root --dry-run':
-        "check root's password, and the user of Kubernetes' API server",
+        "check root's password, and show who would be locked out",
       'etcdscope auth disable --user root': 'let every client use every key again',
     },
   },

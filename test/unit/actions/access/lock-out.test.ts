@@ -36,6 +36,7 @@ function contextOf({
   const auth = {
     userList: async () => ({ users: Object.keys(users) }),
     userGet: async (name: string) => (name in users ? { roles: users[name] } : Promise.reject(missing)),
+    roleList: async () => ({ roles: [] }),
     roleGet: async () => ({ perm: [] }),
   };
   async function* snapshot() {
@@ -45,7 +46,8 @@ function contextOf({
     }));
     yield { blob: await bytesOf([{ name: 'authUsers', entries }]), remainingBytes: 0 };
   }
-  const client = { auth, maintenance: { snapshot } } as unknown as EtcdClient;
+  const kv = { range: () => Promise.reject(new EtcdError('timeout', 'No keys are served.', '')) };
+  const client = { auth, kv, maintenance: { snapshot } } as unknown as EtcdClient;
   const accounts = new AccountReader(client.auth, undefined);
   return {
     client,
