@@ -144,8 +144,9 @@ function omitNames({ evidence, findings }: ReportSubject): readonly Finding[] {
   return sortWorstFirst(all.toSorted((one, other) => rank(one) - rank(other)));
 }
 
-const omitPrefixes = ({ slowRequests, ...log }: LogEvidence): LogEvidence => ({
+const omitPrefixes = ({ slowRequests, refusals = [], ...log }: LogEvidence): LogEvidence => ({
   ...log,
+  refusals: refusals.map((refusal) => ({ ...refusal, users: undefined })),
   slowRequests: slowRequests && {
     ...slowRequests,
     groups: slowRequests.groups.map((group) => ({ ...group, request: group.request.replace(/ .*/su, '') })),

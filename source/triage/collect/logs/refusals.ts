@@ -1,9 +1,10 @@
 import type { Entry } from '../../../host/logs/entry.js';
 import type { ClientFault, LoggedRefusal } from '../../evidence/logs/evidence.js';
+import { listRefusedUsers } from './refused-users.js';
 
 /**
- * The lines hold tokens, user names and keys, so only these fixed reasons are shown. etcd logs neither a denied read nor
- * a request that is too large.
+ * The lines hold tokens, so only these fixed reasons are shown, with the user and the keys. etcd logs neither a denied read
+ * nor a request that is too large.
  */
 const reasons: readonly (readonly [fault: ClientFault, reason: string, line: RegExp])[] = [
   ['token', 'invalid auth token', /^invalid auth token/u],
@@ -30,12 +31,15 @@ const isRevocation = ({ message, fields }: Entry): boolean =>
 export function listLoggedRefusals(entries: readonly Entry[], nowMs: number): readonly LoggedRefusal[] {
   const refused = entries.filter((entry) => !isRevocation(entry));
   return reasons.flatMap(([fault, reason, line]) => {
-    const timesMs = refused.filter(({ message }) => line.test(message)).map(({ atMs = 0 }) => atMs);
+    const matching = refused.filter(({ message }) => line.test(message));
+    const timesMs = matching.map(({ atMs = 0 }) => atMs);
     const seconds = new Set(
       timesMs.filter((atMs) => nowMs - atMs < repetition.withinMs).map((atMs) => Math.floor(atMs / 1000)),
     );
+    const isRepeating = seconds.size >= repetition.seconds;
+    const users = listRefusedUsers(matching);
     return timesMs.length === 0
       ? []
-      : { fault, reason, count: timesMs.length, isRepeating: seconds.size >= repetition.seconds };
+      : { fault, reason, count: timesMs.length, isRepeating, ...(users.length > 0 && { users }) };
   });
 }

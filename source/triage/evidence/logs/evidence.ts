@@ -49,6 +49,18 @@ export interface LoggedRefusal {
   readonly count: number;
   /** True if it was logged again and again in the last seconds. */
   readonly isRepeating: boolean;
+  /** The users with the most refusals first. Missing if the lines name neither a user nor a key. */
+  readonly users?: readonly RefusedUser[] | undefined;
+}
+
+/** The names are escaped and masked. */
+export interface RefusedUser {
+  /** Undefined for requests without a login. */
+  readonly name: string | undefined;
+  readonly count: number;
+  /** The most frequent keys. The log does not say which key of a transaction was refused. */
+  readonly keys: readonly string[];
+  readonly keyCount: number;
 }
 
 /** This host's clock is ahead of a peer's clock. etcd does not log the opposite. */

@@ -1,4 +1,5 @@
-import { formatAge, formatNumber, percent, perSecond } from '../../../base/text/quantities.js';
+import { formatList } from '../../../base/text/format-list.js';
+import { formatAge, formatCount, formatNumber, percent, perSecond } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { measureLoad } from '../../../etcd/metrics/load.js';
 import { message, setting, type Text } from '../../../messages/message.js';
@@ -8,8 +9,10 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findMeasuredMembers, type MeasuredMember } from '../../evidence/cluster/measured-members.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findMemberOnHost, findOwnLog } from '../../evidence/host/own-member.js';
+import type { LoggedRefusal, RefusedUser } from '../../evidence/logs/evidence.js';
 import { isHarmful, type Refusal } from '../../evidence/refusals/count.js';
 import { findLastingRefusals, hasOutage } from '../../evidence/refusals/lasting.js';
+import type { Advice } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { buildSubject, defineRule, type Verdict } from '../rule.js';
 
@@ -33,6 +36,7 @@ function judgeRefusals(evidence: ClusterEvidence): readonly Verdict<'requests-re
   if (first === undefined) {
     return hasOutage(evidence) ? [] : judgeRefusedWatches(evidence);
   }
+  const logged = listLogged(evidence, shown);
   const names = buildSubject(first.members);
   const verb = first.members.length === 1 ? 'refuses' : 'refuse';
   return [
@@ -42,18 +46,15 @@ function judgeRefusals(evidence: ClusterEvidence): readonly Verdict<'requests-re
       ...names,
       title: `${names.subject} ${verb} ${formatShare(first)} ${first.method} requests: ${safeText(first.code)}`,
       why: 'etcd responds, but a client keeps getting errors',
-      evidence: [...shown.map(describeCounts), ...describeLog(evidence, shown)],
-      ...joinAdvice(
-        buildStep(
-          `find the client, whose own log has the exact error. List the clients on the host of ${first.members[0]}`,
-          onExamined('top', '--by', 'client', '--once'),
-        ),
-        [
-          ...new Map(
-            shown.map((each) => advise(evidence, each)).map((text) => [renderPlain(text), text]),
-          ).values(),
-        ],
-      ),
+      evidence: [
+        ...shown.map(describeCounts),
+        ...logged.map((each) => describeLogged(nameOwnMember(evidence), each)),
+      ],
+      ...joinAdvice(suggestSearch(first, logged), [
+        ...new Map(
+          shown.map((each) => advise(evidence, each)).map((text) => [renderPlain(text), text]),
+        ).values(),
+      ]),
     },
   ];
 }
@@ -68,12 +69,50 @@ function formatShare({ refused, requests }: Refusal): string {
 const describeCounts = ({ method, code, refused, requests, seconds }: Refusal): string =>
   `${formatNumber(refused)} of ${formatNumber(requests)} ${method} requests in the last ${formatAge(seconds * 1000)}: ${safeText(code)}`;
 
-function describeLog(evidence: ClusterEvidence, refusals: readonly Refusal[]): readonly string[] {
+/** Every member applies a write, and logs its refusal. Only the member that was asked logs a wrong token or password. */
+function listLogged(evidence: ClusterEvidence, refusals: readonly Refusal[]): readonly LoggedRefusal[] {
+  const isOwn = ({ fault, members }: Refusal): boolean =>
+    members.includes(nameOwnMember(evidence)) || (fault !== 'token' && fault !== 'password');
+  return (findOwnLog(evidence)?.refusals ?? []).filter(({ fault }) =>
+    refusals.some((each) => each.fault === fault && isOwn(each)),
+  );
+}
+
+function nameOwnMember(evidence: ClusterEvidence): string {
   const own = findMemberOnHost(evidence);
-  const name = own === undefined ? '' : memberLabel(own);
-  return (findOwnLog(evidence)?.refusals ?? [])
-    .filter(({ fault }) => refusals.some((each) => each.fault === fault && each.members.includes(name)))
-    .map(({ reason, count }) => `${name} logged ${formatNumber(count)} × "${reason}" in a minute`);
+  return own === undefined ? 'this host' : memberLabel(own);
+}
+
+function describeLogged(member: string, { reason, count, users = [] }: LoggedRefusal): string {
+  const hidden = users.length - shownMax;
+  const parts = [
+    ...users.slice(0, shownMax).map(describeUser),
+    ...(hidden > 0 ? [formatCount(hidden, 'more user')] : []),
+  ];
+  const who = parts.length === 0 ? '' : `: ${parts.join('; ')}`;
+  return `${member} logged ${formatNumber(count)} × "${reason}" in a minute${who}`;
+}
+
+function describeUser({ name, keys, keyCount }: RefusedUser): string {
+  const who = name === undefined ? 'no login' : `user ${name}`;
+  const more = keyCount > keys.length ? [`${formatNumber(keyCount - keys.length)} more`] : [];
+  return keys.length === 0
+    ? who
+    : `${who}, ${keyCount === 1 ? 'key' : 'keys'} ${formatList([...keys, ...more])}`;
+}
+
+/** A list of connections misses a client that connects for each request, so a user from the log comes first. */
+function suggestSearch({ fault, members }: Refusal, logged: readonly LoggedRefusal[]): Advice {
+  const name = logged.find((each) => each.fault === fault)?.users?.[0]?.name;
+  if (fault === 'permission' && name !== undefined) {
+    // An escaped, masked or shortened name cannot be typed.
+    const typed = /^\w[\w.:@-]*$/u.test(name) ? name : 'NAME';
+    return buildStep(`see which keys the user ${name} may use`, onExamined('user', 'get', typed));
+  }
+  return buildStep(
+    `find the client, whose own log has the exact error. List the clients on the host of ${members[0]}`,
+    onExamined('top', '--by', 'client', '--once'),
+  );
 }
 
 const avoidLearners =

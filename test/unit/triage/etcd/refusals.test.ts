@@ -2,13 +2,17 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseEntry } from '../../../../source/host/logs/entry.js';
 import { quoteLine } from '../../../../source/host/logs/quote.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { MetricsReader } from '../../../../source/triage/collect/cluster/metrics-reader.js';
 import { listLoggedRefusals } from '../../../../source/triage/collect/logs/refusals.js';
 import { measureRefusals } from '../../../../source/triage/collect/refusals/measure-refusals.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { findMeasuredMembers } from '../../../../source/triage/evidence/cluster/measured-members.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import { collectReport, type ReportPorts } from '../../../../source/triage/report/report.js';
+import { reportJson } from '../../../../source/triage/report/report-json.js';
 import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
 import { writeExamplePage } from '../../../support/etcd/example-page.js';
 import {
   clusterOf,
@@ -228,4 +232,84 @@ test('a command finds a client that did not retry in its first second, by the to
     waited: 3,
     severity: undefined,
   });
+});
+
+/** The requests are those that the real programs have logged. */
+const deniedLines = (request: string): readonly string[] => [
+  JSON.stringify({
+    level: 'warn',
+    msg: 'failed to apply request',
+    request,
+    error: 'auth: permission denied',
+  }),
+  `2026-11-21 10:42:01.000000 W | etcdserver: failed to apply request ${JSON.stringify(request)} with response "" took (26µs) to execute, err is auth: permission denied`,
+];
+
+function withLogged(lines: readonly string[], calls: Calls): ClusterEvidence {
+  const entries = lines.map((text) => parseEntry({ text, atMs: probedAtMs }));
+  const log = observed({ ...hostLog.value, refusals: listLoggedRefusals(entries, probedAtMs) });
+  return withLocal({ ...withSteadyCalls(calls), hostLog: { ...hostLog, ...log } });
+}
+
+const denied = { 'Put PermissionDenied': 15 };
+const header = 'header:<ID:1004 username:"billing" auth_revision:7 >';
+
+test('a refused request is named with its user and keys, in each format', () => {
+  for (const [request, named] of [
+    [`${header} put:<key:"/billing/beat" value_size:1 >`, 'user billing, key /billing/beat'],
+    [
+      'header:{ID:1004  username:"billing"  auth_revision:7}  delete_range:{key:"/é/"  range_end:"/é0"}',
+      'user billing, key /é/',
+    ],
+    [
+      `${header} txn:<compare:<target:VALUE key:"/a" value_size:6 > success:<request_range:{key:"/b"}> failure:<>>`,
+      'user billing, keys /a and /b',
+    ],
+    [`${header} auth_role_get:<role:"root" > `, 'user billing'],
+    [String.raw`header:<ID:1 > put:<key:"/\303\251username:\"root\"" >`, 'no login, key /éusername:"root"'],
+  ] as const) {
+    for (const line of deniedLines(request)) {
+      const facts = formatFacts(judge(withLogged([line], denied))?.evidence);
+      assert.equal(facts.split('in a minute: ')[1], named, line);
+    }
+  }
+  for (const line of [
+    '2026-11-21 10:42:01.000000 E | etcdserver: invalid authentication request to user billing was issued',
+    '{"level":"warn","msg":"invalid authentication was requested","user":"billing"}',
+  ]) {
+    const finding = judge(withLogged([line], { 'Authenticate InvalidArgument': 15 }));
+    assert.match(formatFacts(finding?.evidence), /user billing$/u);
+  }
+});
+
+test('the names of refused requests are escaped, masked and few', () => {
+  const requests = Array.from(
+    { length: 400 },
+    (_, index) =>
+      String.raw`header:<username:"u\n${index % 20}" > put:<key:"\033[2J/postgres://ann:sEcReT@db/${index}${'x'.repeat(900)}" >`,
+  );
+  const finding = judge(withLogged(requests.flatMap(deniedLines), denied));
+  const text = formatFacts(finding?.evidence) + stepsText(finding?.next);
+  assert.match(text, /^[ -~×…•]{1,2000}$/u);
+  assert.match(text, /17 more users/u);
+  assert.doesNotMatch(text, /sEcReT/u);
+});
+
+test('a report names neither the user nor the key of a refused request', async (t) => {
+  const evidence = withLogged(deniedLines(`${header} put:<key:"/invoices/1" >`), denied);
+  const subject = {
+    evidence,
+    findings: judgeCluster(evidence),
+    kubernetesFindings: undefined,
+    commandFlags: noCommandFlags,
+    connection: { source: 'flags', endpoints: [] },
+  };
+  const ports = {
+    auditPath: `${await emptyFolder(t)}/audit`,
+    signal: t.signal,
+    nowMs: () => 0,
+  } as ReportPorts;
+  const json = reportJson(await collectReport(subject, ports));
+  assert.match(json, /permission denied/u);
+  assert.doesNotMatch(json, /billing|invoices/u);
 });
