@@ -3,7 +3,8 @@
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { addsMembersItself } from '../../etcd/distributions/new-member.js';
-import { message, setting } from '../../messages/message.js';
+import { describeRetirement } from '../../etcd/distributions/retirement.js';
+import { message, setting, type Text } from '../../messages/message.js';
 import { placeSettings } from '../../messages/render.js';
 import { onExamined, type TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
@@ -19,7 +20,10 @@ import {
 } from '../../triage/evidence/cluster/responding-members.js';
 import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
 import { learnerProgress } from '../../triage/evidence/membership/learner-progress.js';
-import { omitLeftOverMembers } from '../../triage/evidence/membership/left-over-members.js';
+import {
+  listLeftOverMembers,
+  omitLeftOverMembers,
+} from '../../triage/evidence/membership/left-over-members.js';
 import { confirmationFor } from './confirmation.js';
 import { findSuccessor } from './defragment-plan.js';
 import { describeStart, findNewPod, planJoining } from './joining.js';
@@ -60,6 +64,7 @@ export function planRemoval(facts: MembershipFacts, member: MemberEvidence): Pla
       ...(move === undefined ? [] : [`Leadership moves from ${move.from.name} to ${move.to.name} first.`]),
       `${memberLabel(member)} (${hexId(step.member.id)}) leaves the cluster permanently. If it still runs, it stops.`,
       `The cluster then has ${describeTolerance(left)}.`,
+      ...(listLeftOverMembers(evidence).includes(member) ? [] : [adviseRetirement(evidence, member)]),
     ],
     sameAs: [...(move === undefined ? [] : [moveCommand(move)]), removeCommand(step.member.id)],
     checks: checkMembership(evidence, step),
@@ -67,6 +72,10 @@ export function planRemoval(facts: MembershipFacts, member: MemberEvidence): Pla
     steps: move === undefined ? [step] : [move, step],
   });
 }
+
+/** The member's host is probably installed like this host. */
+const adviseRetirement = (evidence: ClusterEvidence, member: MemberEvidence): Text =>
+  message`Unless it is to join again, disable etcd on the host of ${memberLabel(member)} afterwards, or it keeps restarting there: ${describeRetirement(findHostEtcd(evidence))}.`;
 
 function findOtherLeader(evidence: ClusterEvidence, member: MemberEvidence): PlanMember | undefined {
   const leader = findRespondingLeader(evidence)?.member;

@@ -74,6 +74,7 @@ function createHost(ordinals: readonly number[]) {
     examineServices: record('services', () => notRead('no services')),
     examineSetup: record('setup', () => ({ causes: [], unchecked: [] })),
     probePeers: async () => undefined,
+    askPeerUrls: async () => [],
   };
   const readHost = async () => report as HostReport;
   async function collect(cluster: ClusterEvidence, previous?: ClusterEvidence): Promise<ClusterEvidence> {

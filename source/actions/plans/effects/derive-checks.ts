@@ -30,6 +30,7 @@ import type { KeysEffect } from './effect.js';
 import type { HostContext } from './host/context.js';
 import { checkLearnerUpdate, checkReadAtRevision } from './known-bugs.js';
 import { type DiskPorts, listProbedDisks, locateMemberDisks } from './member-disks.js';
+import { checkEarlierUpdates, checkPeerTrust } from './peer-urls.js';
 import { checkRoom, notableBytes } from './room.js';
 import { checkRootRole } from './root-role.js';
 import { checkLeases, checkLimits } from './server-refusal.js';
@@ -102,8 +103,14 @@ const effectChecks: { readonly [Kind in StepEffect['kind']]: EffectChecks<Effect
   'changes-members': {
     needsRoot: true,
     state: ({ step }, evidence) => checkMembership(evidence, step),
-    harm: ({ step }, { evidence }) =>
-      step.kind === 'update-member' ? checkLearnerUpdate(evidence, step.member) : [],
+    harm: async ({ step }, { evidence, readHost }) =>
+      step.kind === 'update-member'
+        ? [
+            ...checkLearnerUpdate(evidence, step.member),
+            ...(await checkEarlierUpdates(evidence, step.member, readHost)),
+            ...checkPeerTrust(evidence, step.member, step.peerUrls),
+          ]
+        : [],
   },
   'clears-alarm': { state: ({ alarm, isReclaimed }, evidence) => checkDisarm(evidence, alarm, isReclaimed) },
   proposes: { state: (_, evidence) => checkQuorum(evidence) },
@@ -143,6 +150,9 @@ const effectChecks: { readonly [Kind in StepEffect['kind']]: EffectChecks<Effect
   },
   'changes-address': {
     host: async (effect, context) => (await import('./host/address.js')).checkAddressChange(effect, context),
+  },
+  'readmits-member': {
+    host: async (_, context) => (await import('./host/removed-member.js')).checkReadmission(context),
   },
   'creates-cluster': {},
 };

@@ -75,6 +75,7 @@ export async function swapData(
   etcd: HostEtcd,
   text: string,
   words: readonly string[],
+  effects?: RemedyStep['effects'],
 ): Promise<readonly RemedyStep[]> {
   // A member without data may get the listed ids if it starts from its flags, so these ids do not prove a replacement
   // either.
@@ -82,7 +83,7 @@ export async function swapData(
   const { clusterId, memberId } = (await readIds(host, etcd)) ?? listed;
   const doneIf = { kind: 'data-replaced', clusterId: hexId(clusterId), memberId: hexId(memberId) } as const;
   const command = onExamined(...words, ...(choices.allowsOtherCluster ? ['--allow-other-cluster'] : []));
-  return [...supervisorOf(etcd).stop(), { text, command, doneIf }];
+  return [...supervisorOf(etcd).stop(), { text, command, doneIf, ...(effects && { effects }) }];
 }
 
 /** The steps around a stop of etcd, and the change of its files. */

@@ -14,6 +14,7 @@ import { hasNoWrites } from '../../../triage/evidence/data-directories/own-data.
 import {
   describeData,
   findDownMember,
+  isRemoved,
   listRejoinFlags,
   needsClusterData,
 } from '../../../triage/evidence/host/down-member.js';
@@ -176,6 +177,8 @@ async function planJoin(context: RemedyContext, etcd: HostEtcd): Promise<Remedy 
     'rejoin',
     ...(joinUrl === undefined ? listRejoinFlags(findDownMember(evidence)) : [joinUrl, '--accept-loss']),
   ];
+  const mayBeRetired = joinUrl === undefined && isRemoved(findDownMember(evidence));
+  const effects = mayBeRetired ? ([{ kind: 'readmits-member' }] as const) : undefined;
   const until = { kind: 'member-responds' } as const;
   const ownSide = listSides(evidence).find((side) => runsAt(side, etcd.peerUrls));
   const left = listNames({
@@ -189,7 +192,13 @@ async function planJoin(context: RemedyContext, etcd: HostEtcd): Promise<Remedy 
     title: `Join ${name} to the cluster${joinUrl === undefined ? ' again' : ` at ${safeText(joinUrl)}`}`,
     steps: [
       ...before,
-      ...(await swapData(context, etcd, `Add ${name} as a learner, and move its old data aside`, rejoin)),
+      ...(await swapData(
+        context,
+        etcd,
+        `Add ${name} as a learner, and move its old data aside`,
+        rejoin,
+        effects,
+      )),
       ...after,
       {
         text: `Promote ${name} once it has caught up`,

@@ -45,6 +45,8 @@ export type HostEffect =
     }
   /** Replaces the data directory of this host's stopped member. `keys` is set if the new data comes from a backup. */
   | { readonly kind: 'replaces-data'; readonly keys?: KeyCheck | undefined }
+  /** Adds this host's member to a cluster that has removed it, although the operator has not asked for a join. */
+  | { readonly kind: 'readmits-member' }
   /**
    * Starts a new cluster. The plan has no check for this: the step itself probes the other members while it holds the
    * peer port.

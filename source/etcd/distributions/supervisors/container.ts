@@ -6,6 +6,8 @@ import { toWord } from '../procedures/script.js';
 import type { Condition, RemedyStep } from '../steps/remedy-step.js';
 import { noSteps, type Supervisor, showLogFile, starting, stopping } from './supervisor.js';
 
+const retirement = 'remove its container, and the unit or Compose service that creates it';
+
 export function superviseContainer(container: ContainerHandle): Supervisor {
   const { runtime, namespace = 'default', name, log, canStop } = container;
   const scope = namespace === 'default' ? [] : ['-n', namespace];
@@ -26,6 +28,7 @@ export function superviseContainer(container: ContainerHandle): Supervisor {
         restart,
       }),
       log,
+      retirement,
       commands: {
         status: shellCommand(`${renderPlain(run('ps', '-a', '--filter'))} name=${toWord(`^${name}$`)}`),
         log: run('logs', name),
@@ -44,6 +47,7 @@ export function superviseContainer(container: ContainerHandle): Supervisor {
     ...noSteps,
     ...(canStop && { stop, start: startWith(...create), wake: restart, restart }),
     log,
+    retirement,
     commands: {
       status: run('tasks', 'list'),
       log: showLogFile(path) ?? 'the --log-uri that it was started with',

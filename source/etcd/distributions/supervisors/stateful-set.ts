@@ -23,5 +23,6 @@ export const superviseStatefulSet = (set: StatefulSet): Supervisor => ({
     log: showPodLog(set, 'POD'),
     restart: message`${kubectlFor(set, 'delete', 'pod', 'POD')} (${nameSetCluster(set)})`,
   },
+  retirement: `lower the replicas of the StatefulSet ${set.name}, which removes the pod with the highest number`,
   log: { kind: 'unknown', reason: 'the log of a pod is on its node' },
 });

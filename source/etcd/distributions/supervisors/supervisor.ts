@@ -23,6 +23,8 @@ export interface Supervisor {
   readonly isRepairable?: boolean;
   /** True if the API server runs in the same service, so that neither stops alone. */
   readonly stopsApiServer?: boolean;
+  /** Says how to keep the member from starting again, unless `unit` or `manifest` shows that. */
+  readonly retirement?: Text;
   stop(): readonly RemedyStep[];
   /** Undoes `stop`. */
   start(until?: Condition): readonly RemedyStep[];

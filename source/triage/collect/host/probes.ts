@@ -42,6 +42,7 @@ export function createHostProbes(host: HostFiles, ports: HostPorts): HostProbes 
     startPeerTraffic: async (...args) => (await import('../load/peer-traffic.js')).startPeerTraffic(...args),
     startHostLoad: async (...args) => (await import('../load/host-load.js')).startHostLoad(host, ...args),
     probePeers: async (...args) => (await import('../peers/probe-peers.js')).probePeers(host, ...args),
+    askPeerUrls: async (...args) => (await import('../peers/ask-urls.js')).askPeerUrls(host, ...args),
     async findSplit(evidence, signal) {
       const { findSplit } = await import('../split-brain/find-split.js');
       return findSplit(evidence, { host, options, environment, nowMs, signal });

@@ -73,6 +73,10 @@ export const needsClusterData = (down: DownMember | undefined): boolean =>
     (cause) => needsReplacementData(cause) || (cause.id === 'member-list' && down.data === 'empty'),
   ) === true;
 
+/** True if the cluster has removed the member, and nobody has added it again. */
+export const isRemoved = (down: DownMember | undefined): boolean =>
+  down?.member === undefined && down?.data === 'unlisted';
+
 export const isDamaged = (down: DownMember | undefined): boolean =>
   down?.causes.some(({ concerns }) => concerns === 'data') === true;
 

@@ -8,6 +8,7 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
+import { describeRetirement } from '../../../etcd/distributions/retirement.js';
 import { isFarBelow } from '../../../etcd/identity/choose-side.js';
 import { findFailure, findValue } from '../../../host/probe-result.js';
 import { markRestart, message, type Text } from '../../../messages/message.js';
@@ -30,6 +31,7 @@ import {
   findDownMember,
   hasCompetingCluster,
   isListComplete,
+  isRemoved,
   listRejoinFlags,
   nameOf,
 } from '../../evidence/host/down-member.js';
@@ -151,6 +153,10 @@ export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advi
       : choice;
   if (down.past === 'added') {
     return suggestJoin(evidence, down, '', []);
+  }
+  if (isRemoved(down)) {
+    const retire = message`if ${nameOf(down)} was retired, disable etcd on this host: ${describeRetirement(down.etcd)}. Otherwise ${caution}`;
+    return suggestJoin(evidence, down, retire, listRejoinFlags(down));
   }
   const lead = down.data === 'empty' ? `${describeEmpty(down)}. If the data is lost, ` : caution;
   return suggestJoin(evidence, down, lead, listRejoinFlags(down));

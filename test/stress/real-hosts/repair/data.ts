@@ -5,6 +5,7 @@ import { eventuallySucceeds } from '../../../support/eventually.js';
 import type { Judge } from '../../../support/real-hosts/judge.js';
 import { hostTimeoutScale, type Lab, type RealHost } from '../../../support/real-hosts/lab.js';
 import {
+  assertDoubted,
   listFindingCodes,
   makeLeader,
   reboot,
@@ -147,12 +148,13 @@ export const dataCases: readonly RepairCase[] = [
 
   onThreeMasters(
     'removed-member',
-    'a removed member joins again without a choice',
+    'a removed member joins again after a doubt',
     async ({ lab, judge, first, second, repair }) => {
       await write(first, 'before-removal');
       await first.run('sudo etcdscope member remove m2 --yes');
       await waitForFinding(second, /removed-member/u);
-      await repair(second);
+      await assertDoubted(second);
+      await repair(second, `--confirm ${second.name}`);
       await checkMasters(judge, lab, { 'before-removal': true });
     },
   ),

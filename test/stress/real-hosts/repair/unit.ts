@@ -8,7 +8,13 @@ import { eventuallySucceeds } from '../../../support/eventually.js';
 import { temporaryDirectory } from '../../../support/node-core/temporary-backend.js';
 import { peerUrl, unitData } from '../../../support/real-hosts/etcd-unit.js';
 import { hostTimeoutScale, type Lab, type RealHost } from '../../../support/real-hosts/lab.js';
-import { makeLeader, reboot, waitForFinding, waitUntilServing } from '../../../support/real-hosts/repair.js';
+import {
+  assertDoubted,
+  makeLeader,
+  reboot,
+  waitForFinding,
+  waitUntilServing,
+} from '../../../support/real-hosts/repair.js';
 import { onThreeUnits, onUnit, type RepairCase } from './case.js';
 
 const etcdctl = '/opt/judge/etcdctl';
@@ -116,7 +122,8 @@ export const unitCases: readonly RepairCase[] = [
       await write(first, 'first');
       await eventuallySucceeds('m2 is removed', () => first.run('sudo etcdscope member remove m2 --yes'));
       await waitForFinding(second, /removed-member/u);
-      await repair(second);
+      await assertDoubted(second);
+      await repair(second, `--confirm ${second.name}`);
       await checkMembers(lab, 'first');
     },
   ),

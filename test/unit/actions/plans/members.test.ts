@@ -222,9 +222,18 @@ test('a new member is typed as its name and its peer URL', () => {
   }
 });
 
+test('a removal says how to disable the member on its host', () => {
+  const advise = (installation?: Installation) =>
+    planIn(planRemoval(factsOf(membersOf(3), {}, installation), memberOf(3)))
+      .happens.map(renderPlain)
+      .join();
+  assert.match(advise({ kind: 'service', unit: 'etcd' }), /host of m3.*systemctl disable --now etcd/u);
+  assert.match(advise(), /host of m3.*disable its unit/u);
+});
+
 test('a removal promises no tolerance that the cluster does not have', () => {
   const describeRemoval = (members: readonly MemberEvidence[]) =>
-    members.slice(0, 1).flatMap((first) => planIn(planRemoval(factsOf(members), first)).happens.at(-1));
+    members.slice(0, 1).flatMap((first) => planIn(planRemoval(factsOf(members), first)).happens.at(-2));
   assert.deepEqual(describeRemoval(membersOf(1)), ['The cluster then has no voting member.']);
   assert.deepEqual(describeRemoval([...membersOf(4), silentMember(5)]), [
     'The cluster then has 4 voting members and survives 1 failure, but 1 does not respond now.',

@@ -12,6 +12,7 @@ import { findNewClusterRemedy } from '../../../../source/actions/repair/remedies
 import type { Choices } from '../../../../source/actions/repair/remedy.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import {
   allDown,
@@ -343,4 +344,19 @@ test('a restore stops the units of the control plane before etcd, and starts the
   ]);
   assert.match(remedy.cautions?.join() ?? '', /restarts only kube-apiserver and kube-scheduler/u);
   assert.match(toRemedy(await rescue(healthyAlone, fromBackup)).cautions?.join() ?? '', /restarts none/u);
+});
+
+test('a removed member joins again only after a doubt, unless the operator has named the cluster', async () => {
+  const removed = { ...damaged, members: damaged.members.slice(1) };
+  const isDoubted = async (evidence: ClusterEvidence, choice = {}) => {
+    const remedy = await join(evidence, choice);
+    assert.ok(remedy !== undefined && 'steps' in remedy);
+    return remedy.steps.some(({ effects }) => effects?.some(({ kind }) => kind === 'readmits-member'));
+  };
+  assert.deepEqual(
+    [await isDoubted(removed), await isDoubted(removed, toSecond), await isDoubted(damaged)],
+    [true, false, false],
+  );
+  const advice = judgeCluster(removed).map(({ next }) => stepsText(next));
+  assert.match(advice.join(), /retired.*systemctl disable --now etcd.*Otherwise .*join/su);
 });
