@@ -14,7 +14,7 @@ import {
 import { recallCluster } from '../../actions/rescue/remember-cluster.js';
 import { formatAge, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { type DataDirectory, listPlacesNextTo } from '../../etcd/snapshots/older-data.js';
+import { type DataDirectory, listPlacesAround } from '../../etcd/snapshots/older-data.js';
 import { type RestoreTarget, requireFreeTarget } from '../../etcd/snapshots/restore-snapshot.js';
 import { suggestCommonBump, warnOfEarlierRevision } from '../../etcd/snapshots/revision-bump.js';
 import { readSnapshotFacts } from '../../etcd/snapshots/snapshot-facts.js';
@@ -182,7 +182,7 @@ async function findData({ target, host: { host, hostEtcd } }: Restore): Promise<
   const directory = resolve(target.dataDirectory);
   const home = hostEtcd?.dataDirectory;
   const nextToTarget = await listOldData(machineHostFiles('/'), [`${dirname(directory)}/*`], directory);
-  const ofHost = await listOldData(host, listPlacesNextTo(home ?? '/var/lib/etcd'), home);
+  const ofHost = await listOldData(host, await listPlacesAround(host, home ?? '/var/lib/etcd'), home);
   const found = new Map<string, OldData>();
   for (const data of [...nextToTarget, ...ofHost]) {
     const walDirectory = data.path === home ? hostEtcd?.walDirectory : undefined;

@@ -12,6 +12,7 @@ import { tryRead } from '../../host/failed-reads.js';
 import { type HostFiles, listNames } from '../../host/host-files.js';
 import { findLastWrite } from '../../host/last-write.js';
 import { findWal } from '../../host/member-data/find-wal.js';
+import { listNestedPlaces } from './nested-places.js';
 import { readSnapshotFacts, type SnapshotFacts } from './snapshot-facts.js';
 import { openSnapshotFile } from './snapshot-file.js';
 
@@ -36,7 +37,7 @@ const usualPlaces: readonly string[] = [
   '/var/lib/etcd*/*',
 ];
 
-const directoriesMax = 200;
+const directoriesMax = 300;
 const shownMax = 3;
 
 export type OlderClusterData = OlderData & Pick<SnapshotFacts, 'peerUrls'>;
@@ -44,6 +45,8 @@ export type OlderClusterData = OlderData & Pick<SnapshotFacts, 'peerUrls'>;
 export interface Search {
   /** Paths of directories, with `*` for any end of a name. */
   readonly places?: readonly string[];
+  /** The data directory of this host's member. Without `places`, the search covers the places around it. */
+  readonly dataDirectory?: string | undefined;
   /** Tells by the peer URLs of its members whether data is of the wanted cluster. A host may have several. */
   readonly isOfCluster?: (peerUrls: readonly string[]) => boolean;
   /** Data at this place is of the wanted cluster, although it no longer lists this host's member. */
@@ -58,10 +61,12 @@ export interface Search {
 export async function findOlderData(
   host: HostFiles,
   revision: number,
-  { places = usualPlaces, isOfCluster = () => true, removedDataPlace, countMax = shownMax }: Search = {},
+  { places, dataDirectory, isOfCluster = () => true, removedDataPlace, countMax = shownMax }: Search = {},
 ): Promise<readonly OlderClusterData[]> {
   const removed = removedDataPlace === undefined ? [] : await expandPlace(host, removedDataPlace);
-  return (await readDataDirectories(host, [...removed, ...places]))
+  const searched =
+    places ?? (dataDirectory === undefined ? usualPlaces : await listPlacesAround(host, dataDirectory));
+  return (await readDataDirectories(host, [...removed, ...searched]))
     .filter((data) => data.revision > revision && (removed.includes(data.path) || isOfCluster(data.peerUrls)))
     .map(({ path, revision: later, writtenAtMs, peerUrls }) => ({
       path,
@@ -86,7 +91,11 @@ export interface DataDirectory extends OlderData, SnapshotFacts {
 export const identifyFile = ({ dev, ino }: BigIntStats): string => `${dev}:${ino}`;
 
 /** The places where people and tools put another copy of a member's data. */
-export const listPlacesNextTo = (dataDirectory: string): readonly string[] => [
+export const listPlacesAround = async (
+  host: HostFiles,
+  dataDirectory: string,
+): Promise<readonly string[]> => [
+  ...(await listNestedPlaces(host, dataDirectory)),
   `${dataDirectory}*`,
   `${dataDirectory}*/*`,
   ...usualPlaces,
@@ -116,9 +125,13 @@ export async function readDataDirectories(
   return found;
 }
 
-/** A widespread recipe renames `member` to `member.bak`. */
-export const locateMemberDirectory = (path: string): string =>
-  /\/member[._-][^/]*$/u.test(path) ? path : `${path}/member`;
+/** A widespread recipe renames `member` to `member.bak`. Under any other name, its database stands for it. */
+export function locateMemberDirectory(path: string): string {
+  if (path.endsWith('/snap/db')) {
+    return posix.resolve(path, '../..');
+  }
+  return /\/member[._-][^/]*$/u.test(path) ? path : `${path}/member`;
+}
 
 /** @throws CorruptDatabaseError, ArchiveError and the errors of the file system */
 export async function readDataDirectory(host: HostFiles, path: string): Promise<DataDirectory> {

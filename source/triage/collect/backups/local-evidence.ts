@@ -21,7 +21,7 @@ import { collectGaps, hasEtcdGaps } from '../../../host/probe-budget.js';
 import { findValue } from '../../../host/probe-result.js';
 import type { BackupDirectory, ClusterEvidence, SeenCluster } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
-import { newestRevision } from '../../evidence/cluster/responding-members.js';
+import { isFromSnapshot, newestRevision } from '../../evidence/cluster/responding-members.js';
 import {
   ageOfDataMaxMs,
   assumeRescue,
@@ -403,7 +403,35 @@ export class LocalEvidence {
     const seen = await (before === undefined
       ? this.#findInOlderData(evidence, now)
       : this.#findInKnownClusters(evidence, now, before));
-    return seen && this.#addRestores(evidence, now, seen);
+    return seen === undefined
+      ? this.#findMisplacedData(evidence, now, before)
+      : this.#addRestores(evidence, now, seen);
+  }
+
+  /** Finds the data of a member that has begun empty, if the revisions alone do not show that. */
+  async #findMisplacedData(evidence: ClusterEvidence, now: KnownCluster, before: KnownCluster | undefined) {
+    const { environment, client } = this.#options;
+    const etcd = findServingOnHost(evidence) && findHostEtcd(evidence);
+    if (etcd === undefined || !evidence.quorumRead.known || isFromSnapshot(evidence)) {
+      return undefined;
+    }
+    const { findMisplacedData } = await import('../data-directories/misplaced-data.js');
+    const search = { ...now, etcd, client, knownAtMs: before?.seenAtMs, nowMs: evidence.probedAtMs };
+    const data = await observeOrDefault(
+      searchGap,
+      findMisplacedData(openHost(environment), search),
+      undefined,
+    );
+    return (
+      data && {
+        clusterId: undefined,
+        revision: data.revision,
+        seenAtMs: data.writtenAtMs,
+        olderData: [data],
+        absentPeers: listAbsentPeers(data.peerUrls, now),
+        isDisjoint: true,
+      }
+    );
   }
 
   async #addRestores(
@@ -500,6 +528,7 @@ export class LocalEvidence {
     return findOlderData(openHost(this.#options.environment), revision, {
       isOfCluster,
       removedDataPlace,
+      dataDirectory: findHostEtcd(evidence)?.dataDirectory,
       ...search,
     });
   }

@@ -12,7 +12,7 @@ import { isKeptData } from '../../../etcd/files/kept-data.js';
 import { chooseSide } from '../../../etcd/identity/choose-side.js';
 import {
   type DataDirectory,
-  listPlacesNextTo,
+  listPlacesAround,
   type OlderData,
   readDataDirectories,
   readDataDirectory,
@@ -42,7 +42,7 @@ const shownMax = 3;
 /** A restored directory counts as abandoned if the member has written for this long after the restore. */
 const restoreAgeMaxMs = 24 * hourMs;
 
-/** Reads the member's own data directory, and compares it with the directories next to it. Never rejects. */
+/** Reads the member's own data directory, and compares it with the directories around it. Never rejects. */
 export async function surveyData(host: HostFiles, etcd: HostEtcd): Promise<ProbeResult<DataSurvey>> {
   const gap = { probe: 'the search for newer data', hides: 'membership' } as const;
   return etcd.dataDirectory === undefined
@@ -60,9 +60,9 @@ async function compareData(host: HostFiles, etcd: HostEtcd, dataDirectory: strin
     revision: Infinity,
     writtenAtMs: await readWriteTime(host, `${dataDirectory}/member`),
   };
-  const found = (await readDataDirectories(host, listPlacesNextTo(dataDirectory), dataDirectory)).filter(
-    ({ path, fileId }) => fileId !== own?.fileId && !isKeptData(path),
-  );
+  const found = (
+    await readDataDirectories(host, await listPlacesAround(host, dataDirectory), dataDirectory)
+  ).filter(({ path, fileId }) => fileId !== own?.fileId && !isKeptData(path));
   const ofOthers =
     found.length === 0 ? [] : await Promise.all((await listOtherEtcdData(host, etcd)).map(read));
   const newer = new Map<string, NewerData>();

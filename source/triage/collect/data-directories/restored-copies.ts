@@ -10,7 +10,7 @@ import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-st
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { chooseSide } from '../../../etcd/identity/choose-side.js';
 import { samplePut } from '../../../etcd/identity/history-sample.js';
-import type { OlderData } from '../../../etcd/snapshots/older-data.js';
+import { locateMemberDirectory, type OlderData } from '../../../etcd/snapshots/older-data.js';
 import { tryRead } from '../../../host/failed-reads.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { withFile } from '../../../host/read-file.js';
@@ -60,14 +60,18 @@ export async function followRestores(
   return [last, ...earlier];
 }
 
-/** Finds the first directory whose keys the running cluster has. @throws EtcdError */
+/**
+ * Finds the first directory whose keys the running cluster has, now or at `revision`.
+ * @throws EtcdError
+ */
 export async function findRestoredData(
   { kv }: Pick<EtcdClient, 'kv'>,
   directories: readonly SampledData[],
+  revision = 0,
 ): Promise<OlderData | undefined> {
   for (const { data, sample } of directories) {
     const reads = [...sample.keys()].map(async (key) => {
-      const [found] = (await kv.range({ key: toBytes(key), serializable: true })).kvs;
+      const [found] = (await kv.range({ key: toBytes(key), revision, serializable: true })).kvs;
       return [key, found && samplePut(found, 0).checksum] as const;
     });
     const hasKeysOfOther = hasMostOf(new Map(await Promise.all(reads)), sample);
@@ -83,7 +87,7 @@ const hasMostOf = (found: Checksums, sample: Checksums): boolean =>
   2 * [...sample].filter(([key, checksum]) => found.get(key) === checksum).length > sample.size;
 
 /** Takes keys evenly from the half that has not been written for the longest time. */
-async function readSample(host: HostFiles, data: OlderData): Promise<SampledData> {
+export async function readSample(host: HostFiles, data: OlderData): Promise<SampledData> {
   const all = [...(await readChecksums(host, data))];
   const older = all.slice(0, Math.ceil(all.length / 2));
   const step = Math.ceil(older.length / sampleKeysMax);
@@ -108,7 +112,7 @@ async function readChecksums(host: HostFiles, { path }: OlderData, wanted?: Chec
     }
   };
   await tryRead(path, async () =>
-    withFile(await host.actualPath(`${path}/member/snap/db`), async (file) => {
+    withFile(await host.actualPath(`${locateMemberDirectory(path)}/snap/db`), async (file) => {
       const changes = await (await openDatabase(file, 'scan')).findBucket('key');
       for await (const batch of changes?.entries() ?? []) {
         batch.forEach(add);

@@ -155,6 +155,8 @@ export interface SeenCluster {
    * newest first.
    */
   readonly olderData: readonly OlderData[];
+  /** True if the present cluster has begun empty, so that a higher revision does not mean that it has this data. */
+  readonly isDisjoint?: boolean;
   /** The last directory into which its data was restored, and which was then replaced too. */
   readonly lastCopy?: OlderData | undefined;
   /** The directory whose keys a restore has copied into the present cluster. */

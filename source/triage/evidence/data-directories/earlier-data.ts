@@ -91,11 +91,14 @@ export function findEarlierData(evidence: ClusterEvidence, seen: SeenCluster): E
  */
 export function findReplacement(
   evidence: ClusterEvidence,
-  seen: Pick<SeenCluster, 'clusterId' | 'revision'> & Partial<Pick<SeenCluster, 'seenAtMs'>>,
+  seen: Pick<SeenCluster, 'clusterId' | 'revision'> & Partial<Pick<SeenCluster, 'seenAtMs' | 'isDisjoint'>>,
 ): 're-initialized' | 'rolled-back' | 'older' | undefined {
   const { clusterId, isUndecided, quorumRead } = evidence;
   if (clusterId === undefined || isUndecided) {
     return undefined;
+  }
+  if (seen.isDisjoint === true) {
+    return 're-initialized';
   }
   if (seen.clusterId !== undefined && clusterId !== seen.clusterId) {
     const { relation } = compareClusters(seen, { clusterId }, assumeRescue(clusterId, seen.clusterId));

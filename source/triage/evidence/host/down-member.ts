@@ -144,8 +144,10 @@ export function describeData(evidence: ClusterEvidence, down: Pick<DownMember, '
       return `${directory} on this host has revision ${formatNumber(stored?.revision ?? 0)}, so its data has diverged from the data of the cluster`;
     case 'unreadable':
       return findFailure(local?.stored) ?? '';
-    case 'empty':
-      return `${directory} on this host is empty or missing`;
+    case 'empty': {
+      const places = (findValue(local?.newerData) ?? []).map(({ path }) => safeText(path));
+      return `${directory} on this host is empty or missing${places.length === 0 ? '' : `, but there is data in ${places.join(', ')}`}`;
+    }
     case 'other-cluster':
       return `${directory} on this host ${hasNoWrites(evidence) ? 'has no keys. It ' : ''}belongs to cluster ${hexId(stored?.clusterId ?? 0n)}, and cluster ${hexId(clusterId)} responds`;
     case 'unlisted':

@@ -8,7 +8,7 @@ import { posix } from 'node:path';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
 import {
   identifyFile,
-  listPlacesNextTo,
+  listPlacesAround,
   readDataDirectories,
 } from '../../../../etcd/snapshots/older-data.js';
 import { tryRead } from '../../../../host/failed-reads.js';
@@ -105,7 +105,7 @@ async function locateData(
   const places = [
     posix.resolve(target, '../../../..'),
     ...roots,
-    ...listPlacesNextTo(etcd.dataDirectory ?? ''),
+    ...(await listPlacesAround(host, etcd.dataDirectory ?? '')),
   ];
   return (await readDataDirectories(host, places)).find(({ fileId }) => fileId === openId)?.path;
 }
