@@ -62,6 +62,10 @@ export function describeSetting(sources: Sources, flag: string): string {
     : `${spelling} in ${locateWord(sources, spelling)}`;
 }
 
+/** Returns the last file that has the flag or its variable. */
+export const findSettingFile = ({ lines }: Sources, flag: string): string | undefined =>
+  (findLastLine(lines, `--${flag}`) ?? findLastLine(lines, variableName(flag)))?.path;
+
 /** Finds a comment behind an assignment of an environment file, which systemd has made the end of this value. */
 export function findKeptComment({ lines }: Sources, value: string): string | undefined {
   const comment = /#.*/u.exec(value)?.[0];

@@ -8,6 +8,7 @@ type OfEtcd =
   | 'backups'
   | 'certificate-files'
   | 'certificates'
+  | 'changed-files'
   | 'clients'
   | 'clock'
   | 'crash-loop'

@@ -22,6 +22,7 @@ import { memberCountRule } from './cluster/quorum.js';
 import { fragmentationRule, quotaRule } from './cluster/storage.js';
 import { versionsRule } from './cluster/versions.js';
 import { certificateFilesRule } from './configuration/certificate-files.js';
+import { isOfPendingEndpoint } from './configuration/changed-files.js';
 import { sameClusterRule } from './data-directories/same-cluster.js';
 import { diskSpaceRule } from './disk/disk-space.js';
 import { diskSpeedRule } from './disk/disk-speed.js';
@@ -135,7 +136,9 @@ function judgeView(evidence: ClusterEvidence): readonly Finding<EtcdRule>[] {
     ...links.flatMap((link) => findFaults<ClusterEvidence, EtcdRule>(link, ofRaft)),
     ...runRule(leftOverMembersRule, evidence, 'membership'),
     ...risks.flatMap((rule) => runRule<ClusterEvidence, EtcdRule>(rule, ofRaft)),
-  ].map((finding) => adviseClockFirst(downgradeJoinWarning(evidence, finding), clock));
+  ]
+    .filter((finding) => !isOfPendingEndpoint(finding, evidence))
+    .map((finding) => adviseClockFirst(downgradeJoinWarning(evidence, finding), clock));
   const findings = explainByPaths(found, ofRaft).toSorted(
     (a, b) => rankFinding(a, found) - rankFinding(b, found),
   );

@@ -12,6 +12,7 @@ import type {
   MemberStatus,
   SeenCluster,
 } from '../../../source/triage/evidence/cluster/evidence.js';
+import type { ChangedFiles } from '../../../source/triage/evidence/configuration/changed-files.js';
 import type { LogEvidence } from '../../../source/triage/evidence/logs/evidence.js';
 import type { OwnRow, PeerAnswer, PeerRow } from '../../../source/triage/evidence/peers/evidence.js';
 import type { StartCause } from '../../../source/triage/evidence/start/cause.js';
@@ -243,6 +244,16 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
           },
         ],
       }),
+    }),
+  ],
+  'changed-files': [
+    withChangedFiles({}),
+    withChangedFiles({
+      clientRefusal: 'https://10.0.0.241:2379 answers the client certificate with an alert',
+    }),
+    withChangedFiles({
+      leavesData: true,
+      edited: [{ flag: 'data-dir', running: '/var/lib/etcd', configured: '/data/etcd' }],
     }),
   ],
   'member-setup': [
@@ -729,6 +740,22 @@ export function withHostChecks(checks: Partial<HostChecks>): ClusterEvidence {
   return clusterOf(membersOf(3), {
     host: hostOf(),
     hostChecks: { services: observed({ running: [], causes: [] }), ...checks },
+  });
+}
+
+/** The CA file of the client port has changed a minute ago, and etcd has run for a day. */
+export function withChangedFiles(change: Partial<ChangedFiles>): ClusterEvidence {
+  const server = { path: '/etc/etcd/ca.crt', changedAtMs: probedAtMs - 60_000 };
+  return withHostChecks({
+    changedFiles: observed({
+      startedAtMs: probedAtMs - 86_400_000,
+      settings: [],
+      edited: [],
+      authorities: { server, peer: undefined },
+      nextStart: { causes: [], unchecked: [] },
+      leavesData: false,
+      ...change,
+    }),
   });
 }
 

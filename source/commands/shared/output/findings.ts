@@ -73,7 +73,7 @@ export function listDetails(
 export const findingText = (...args: Parameters<typeof listDetails>): string =>
   [titleText(args[0], args[2]), ...listDetails(...args)].join('\n');
 
-/** Returns the title of a remark, and its commands if it asks the operator to act. A new fault has all its details. */
+/** Returns the title of a remark, and its commands or steps if it asks the operator to act. A new fault has all its details. */
 export function noteText(note: Finding, flags: CommandFlags, columns: number | undefined): string {
   if (note.isInGrace) {
     return findingText(note, flags, columns, { isBrief: true });
@@ -81,6 +81,14 @@ export function noteText(note: Finding, flags: CommandFlags, columns: number | u
   const commands = note.awaitsOperator
     ? listDetailLines(note, undefined, flags).filter(({ isCommand }) => isCommand)
     : [];
+  if (note.awaitsOperator && commands.length === 0) {
+    const steps = listDetailLines(
+      { ...note, why: '', evidence: '' },
+      columns && columns - margin.length,
+      flags,
+    );
+    return [titleText(note, columns), ...steps.map(({ prefix, text }) => margin + prefix + text)].join('\n');
+  }
   return [titleText(note, columns), ...commands.map(({ prefix, text }) => margin + prefix + text)].join('\n');
 }
 

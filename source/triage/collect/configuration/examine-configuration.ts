@@ -137,6 +137,28 @@ export async function examineSetup(
   );
 }
 
+/**
+ * Finds why the next start of a running member would fail. Never rejects.
+ * @param isEdited false if the process runs with these settings, so that only the owner of its data can have changed
+ */
+export async function examineNextStart(member: Member, isEdited: boolean): Promise<Examination> {
+  const ofEdit: readonly Check[] = [
+    checkNamedFiles,
+    checkArguments,
+    checkValues,
+    checkConflicts,
+    checkSandbox,
+  ];
+  const checks = startChecks.filter(
+    ([, check]) => check === checkOwner || (isEdited && ofEdit.includes(check)),
+  );
+  const { causes, unchecked } = toExamination(await runChecks(checks, async () => member));
+  return {
+    causes: causes.filter(({ needsWitness, isNoFailure }) => !needsWitness && !isNoFailure),
+    unchecked,
+  };
+}
+
 function runChecks(checks: Checks, read: () => Promise<Member>): Promise<Results> {
   const runAll = async (): Promise<Results> => {
     const getMember = shareRead(read);

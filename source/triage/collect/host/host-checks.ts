@@ -11,6 +11,7 @@ import type {
 import {
   findHostEtcd,
   findLocal,
+  findMemberOnHost,
   findServingOnHost,
   hasFailedStart,
   isSilentAtAdvertisedUrl,
@@ -36,9 +37,13 @@ export async function checkHost(
   }
   const report = files.value;
   const own = findServingOnHost(evidence);
-  const [services, setup, peers] = await Promise.all([
+  const { hungDisk, isListening, stored } = findLocal(evidence) ?? {};
+  // The files may name another port than the port of the process.
+  const mayRun =
+    hungDisk === undefined && (own !== undefined || isListening === true || findValue(stored) !== undefined);
+  const [services, setup, peers, changedFiles] = await Promise.all([
     report.examineServices(etcd),
-    own === undefined || findLocal(evidence)?.hungDisk !== undefined
+    own === undefined || hungDisk !== undefined
       ? undefined
       : report.examineSetup(etcd, {
           provenUrls: listProvenUrls(evidence, own, etcd),
@@ -47,11 +52,24 @@ export async function checkHost(
     own && findLocal(evidence)?.start === undefined
       ? report.probePeers(etcd, evidence, before?.peers)
       : undefined,
+    mayRun
+      ? report.compareWithProcess(etcd, {
+          isServing: own !== undefined,
+          refusingEndpoint: findRefusingEndpoint(evidence, etcd),
+        })
+      : undefined,
   ]);
   if (own !== undefined && isSilentAtAdvertisedUrl(own, etcd) && setup?.causes.length === 0) {
     noteGap({ probe: `the request to ${own.clientUrls.join()}`, hides: 'member', isTentative: true });
   }
-  return { services, setup, peers };
+  return { services, setup, peers, changedFiles };
+}
+
+function findRefusingEndpoint(evidence: ClusterEvidence, { clientUrls }: HostEtcd): string | undefined {
+  const status = findMemberOnHost(evidence)?.status;
+  return status?.known === false && status.why.reason === 'tls'
+    ? clientUrls.find((url) => url.startsWith('https:'))
+    : undefined;
 }
 
 /**
@@ -62,6 +80,7 @@ export function showsTrouble(evidence: ClusterEvidence, checked?: ClusterEvidenc
   const faults = (checked?.installations ?? []).flatMap(({ checks }) => [
     findValue(checks?.services)?.causes,
     checks?.setup?.causes,
+    findValue(checks?.changedFiles)?.nextStart.causes,
   ]);
   return (
     evidence.hasReadTimeout === true ||

@@ -12,6 +12,7 @@ import type {
   LocalInstallation,
 } from '../../evidence/cluster/evidence.js';
 import { isSilent } from '../../evidence/cluster/responding-members.js';
+import type { ChangedFiles, ComparisonTask } from '../../evidence/configuration/changed-files.js';
 import type { Services, SetupUrls } from '../../evidence/host/evidence.js';
 import { addHostQuota, findLocal, findMemberOnHost, listLocalViews } from '../../evidence/host/own-member.js';
 import type { HostLoadEvidence } from '../../evidence/load/evidence.js';
@@ -57,6 +58,7 @@ export interface HostProbes {
   askPeerUrls(urls: readonly string[], evidence: ClusterEvidence): Promise<readonly PeerAnswer[]>;
   findSplit(evidence: ClusterEvidence, signal: AbortSignal): Promise<SplitEvidence>;
   examineSetup(etcd: HostEtcd, urls: SetupUrls): Promise<Examination>;
+  compareWithProcess(etcd: HostEtcd, task: ComparisonTask): Promise<ProbeResult<ChangedFiles | undefined>>;
   examineServices(etcd: HostEtcd): Promise<ProbeResult<Services>>;
   examineStart(etcd: HostEtcd | undefined, task: ExaminationTask): Promise<ExaminedStart>;
 }

@@ -51,6 +51,11 @@ export function createHostProbes(host: HostFiles, ports: HostPorts): HostProbes 
       const { examineSetup } = await import('../configuration/examine-configuration.js');
       return examineSetup(host, etcd, urls, nowMs());
     },
+    async compareWithProcess(etcd, task) {
+      const { compareWithProcess } = await import('../configuration/process/changed-files.js');
+      const gap = { probe: "the comparison of etcd's process with its files", hides: 'member' } as const;
+      return observe(gap, compareWithProcess(host, etcd, task, ports), 2 * programsTimeoutMs);
+    },
     async examineServices({ installation }) {
       const { examineServices } = await import('../start/supervisor/kubelet.js');
       const examining = examineServices({ host, nowMs: nowMs() }, installation);

@@ -14,6 +14,7 @@ import type { PlannedMount } from '../../../host/mount-tables.js';
 import type { ProbeResult } from '../../../host/probe-result.js';
 import type { LeaseCount } from '../../../keyspace/leases/pile.js';
 import type { StoreEvidence } from '../backups/stores.js';
+import type { ChangedFiles } from '../configuration/changed-files.js';
 import type { MissedListener, RepairJournal, Services } from '../host/evidence.js';
 import type { LoadEvidence } from '../load/evidence.js';
 import type { LatencyRound, MemberSample, ReadSeries, Stall } from '../load/stalls.js';
@@ -126,6 +127,8 @@ export interface HostChecks {
   readonly setup?: Examination | undefined;
   /** Undefined unless the member follows a leader. `StartEvidence` has the paths of any other member. */
   readonly peers?: PeerTable | undefined;
+  /** The value is undefined if no process of the member was seen. */
+  readonly changedFiles?: ProbeResult<ChangedFiles | undefined> | undefined;
 }
 
 /** A linearizable read that was sent to one member. */

@@ -6,6 +6,7 @@ import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { message, setting } from '../../../messages/message.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import { findChangedFiles, findEdit } from '../../evidence/configuration/unloaded-files.js';
 import {
   findHostEtcd,
   findLocal,
@@ -82,6 +83,9 @@ function isReported(evidence: ClusterEvidence, cause: StartCause): boolean {
   const { certificateFiles } = evidence;
   return (
     isOutOfConnections(cause) ||
+    (cause.details?.kind === 'replaced-data' && findChangedFiles(evidence)?.leavesData === true) ||
+    (cause.details?.kind === 'unserved-url' &&
+      findEdit(findChangedFiles(evidence), 'listen-client-urls') !== undefined) ||
     (cause.concerns === 'configuration' &&
       findLocal(evidence)?.start?.causes.some(({ id }) => id === cause.id) === true) ||
     (cause.id === 'certificate-expired' && certificateFiles !== undefined) ||
@@ -104,9 +108,16 @@ function reportCause(evidence: ClusterEvidence, name: string, cause: StartCause)
     subject: name,
     title: `${cause.realName ?? name}: ${cause.title}`,
     evidence: cause.evidence,
-    ...adviseOnSetup(evidence, cause, consequences[code]),
+    ...adviseOnSetup(evidence, cause, isUnloaded(evidence, cause) ? failingStart : consequences[code]),
   };
 }
+
+const failingStart =
+  'etcd still runs with its earlier settings. Do not restart it now, because it would not start with these';
+
+const isUnloaded = (evidence: ClusterEvidence, { id }: StartCause): boolean =>
+  (id === 'certificate-file' || id === 'key-mismatch') &&
+  (findChangedFiles(evidence)?.settings.length ?? 0) > 0;
 
 function adviseOnSetup(
   evidence: ClusterEvidence,

@@ -16,6 +16,7 @@ const localRules: readonly RuleId[] = [
   'unit-limit',
   'host-configuration',
   'member-setup',
+  'changed-files',
   'peer-paths',
   'disk-space',
   'slow-requests',

@@ -52,16 +52,21 @@ export function adviseOnCertificates(subject: Subject, { by, reason }: Certifica
       : message`${odd.reason}, so on ${odd.place}, ${step}`;
   const reissue = (need: string): Text =>
     message`on ${owner}, put a peer certificate ${need} into ${certificate}. etcd loads it without a restart`;
+  // Only the host of the member that refuses can compare the time of its CA file with the start of its process.
+  const unloaded = message`on ${hosts}, run ${onOtherHost('triage')}, which shows`;
   switch (reason) {
     case 'authority':
       return {
         title: `${refuser('trust')} the CA of ${refused}`,
-        next: [
+        next: listSteps(
+          isOwn
+            ? message`if ${trustedCa} has this CA there already, etcd has not loaded it: ${unloaded} whether a restart is due. Otherwise continue`
+            : undefined,
           onOddSide(
             message`put ${odd === undefined ? 'one CA for all members' : 'the CA of the other members'} into ${trustedCa}, and a certificate that it has signed into ${certificate}. A new CA with the old name is another CA`,
           ),
           message`restart etcd where the CA file has changed, because it reads that file only at its start${markRestart(odd?.place === hosts ? peers : undefined)}`,
-        ],
+        ),
       };
     case 'expired':
       return {
@@ -101,7 +106,7 @@ export function adviseOnCertificates(subject: Subject, { by, reason }: Certifica
       return {
         title: `${refuser('accept')} ${refused}, or ${has('its', 'their')} CA`,
         next: listSteps(
-          message`on ${hosts}, run ${onOtherHost('triage')}, which shows the reason from the other side`,
+          message`${unloaded} the reason from the other side. If its CA file has changed since etcd started there, a restart is due`,
           onOddSide(
             message`check ${trustedCa}, ${allowedNames}, and the CA, dates, name, SANs and key usages of ${certificate}`,
           ),

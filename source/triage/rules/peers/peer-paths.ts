@@ -5,6 +5,7 @@ import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { isListedAsNew, memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
+import { listPathsOfOldAuthority } from '../../evidence/configuration/unloaded-files.js';
 import { type Facts, listFacts, quoteOwnLog } from '../../evidence/facts.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { describeRepeatedError, findMemberOnHost } from '../../evidence/host/own-member.js';
@@ -12,6 +13,7 @@ import { findPeerRow, findPeerTable, isReached } from '../../evidence/peers/answ
 import { type BrokenPath, listBrokenPaths, type PathFault } from '../../evidence/peers/broken-paths.js';
 import { describeAnswer, formatPeerTable } from '../../evidence/peers/describe-table.js';
 import { buildStep, joinAdvice } from '../advice.js';
+import { listKeptPeers } from '../configuration/restart-obstacles.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { adviseOnPaths } from './path-advice.js';
 
@@ -67,7 +69,10 @@ export function judgePeerPaths(evidence: ClusterEvidence): readonly Verdict<Code
     'run triage again, which shows how to start this host’s member',
     onExamined('triage'),
   );
-  return [...Map.groupBy(paths, identifyFault).values()].flatMap(([first, ...rest]) => {
+  // The rule about changed files reports these, and knows their cause.
+  const ofOldAuthority = listPathsOfOldAuthority(evidence);
+  const unexplained = paths.filter((path) => !ofOldAuthority.includes(path));
+  return [...Map.groupBy(unexplained, identifyFault).values()].flatMap(([first, ...rest]) => {
     if (first === undefined) {
       return [];
     }
@@ -146,6 +151,9 @@ function summarizePaths(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const names = namesOf((unproven.length > 0 ? unproven : rows).map(({ member }) => member));
   if (unproven.length === 0) {
     return [reportOk(`peer URL of ${names} reached`)];
+  }
+  if (listKeptPeers(evidence).length === unproven.length) {
+    return [];
   }
   const answers = unproven.map(({ member, row }) => `${memberLabel(member)}: ${describeAnswer(row.answer)}`);
   if (!unproven.every(({ row }) => row.hasConnection)) {

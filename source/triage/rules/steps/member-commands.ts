@@ -30,7 +30,7 @@ export const commandsOf = cacheLast(
     if (set !== undefined) {
       const { renewal, quota } = distributionOf(set);
       const { commands } = supervisorOf({ installation: set });
-      return { ...commands, restart: message`${commands.restart}${markRestart()}`, renewal, quota };
+      return { ...commands, restart: message`${markRestart()}${commands.restart}`, renewal, quota };
     }
     const etcd = findHostEtcd(evidence);
     const { commands, log: source } = supervisorOf(etcd);
@@ -39,7 +39,7 @@ export const commandsOf = cacheLast(
     const hasQuotaInFile = file !== undefined && !exceptions?.includes('quota-backend-bytes');
     return {
       ...commands,
-      restart: message`${commands.restart}${markRestart()}`,
+      restart: message`${markRestart()}${commands.restart}`,
       log: joinTexts(
         listParts(commands.log).map((part) =>
           isCommand(part) ? { ...part, log: { name: 'etcd', source } } : part,

@@ -22,8 +22,18 @@ export function addRestartNote<T extends Finding>(finding: T, evidence: ClusterE
     evidence === undefined
       ? withoutMemberList
       : describeRestart(evidence, listRestarted(finding, evidence, names));
-  const noted = steps.map((step) => joinSteps(dropMarks(step), step === first ? note : undefined));
+  const noted = steps.map((step) => dropMarks(step === first ? insertNote(step, note) : step));
   return { ...finding, next: Array.isArray(finding.next) ? noted : joinSteps(noted) };
+}
+
+/** The note stands before a command, so that it is read first, and so that no full stop is copied with the command. */
+function insertNote(step: Text, note: string): Text {
+  const parts = listParts(step);
+  const at = parts.findIndex(isRestartMark) - 1;
+  const before = parts[at];
+  return typeof before === 'string' && before.endsWith(': ')
+    ? joinTexts(parts.with(at, `${before.slice(0, -2)} (${note}): `))
+    : joinSteps(step, note);
 }
 
 const dropMarks = (text: Text): Text => joinTexts(listParts(text).filter((part) => !isRestartMark(part)));

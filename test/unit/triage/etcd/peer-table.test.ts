@@ -150,8 +150,14 @@ test('another cluster at a peer URL is named, although its member has published 
 test('a live connection of etcd overrules the probe of its direction, and only of that direction', () => {
   for (const row of [blockedRow(3), rowOf(3, untrusted), rowOf(3, { kind: 'hangs-up' })]) {
     const judge = (more: Partial<PeerRow>) => triage({ rows: [rowOf(2), { ...row, ...more }] });
-    assert.deepEqual(judge({ hasConnection: true }).codes, []);
-    assert.match(judge({ hasConnection: true }).ofPaths?.title ?? '', /a new connection fails/u);
+    const kept = judge({ hasConnection: true });
+    if (row.answer === untrusted) {
+      // No firewall or NAT can make etcd's next handshake differ from the probe.
+      assert.deepEqual(kept.codes, ['restart-would-fail']);
+    } else {
+      assert.deepEqual(kept.codes, []);
+      assert.match(kept.ofPaths?.title ?? '', /a new connection fails/u);
+    }
     assert.equal(judge({ hasConnection: false, isCalling: true }).headline?.rule, 'peer-paths');
   }
 });

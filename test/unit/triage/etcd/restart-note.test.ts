@@ -22,12 +22,12 @@ function adviseRestart(evidence: ClusterEvidence, ...members: readonly string[])
 }
 
 test('a restart keeps the quorum if a majority of the voters works without the member', () => {
-  assert.match(adviseRestart(clusterOf(membersOf(3)), 'm2'), /quorum holds now without m2$/u);
-  assert.match(adviseRestart(clusterOf(membersOf(3))), /quorum holds now without one .* at a time$/u);
+  assert.match(adviseRestart(clusterOf(membersOf(3)), 'm2'), /quorum holds now without m2\): systemctl/u);
+  assert.match(adviseRestart(clusterOf(membersOf(3))), /quorum holds now without one .* at a time/u);
   assert.match(adviseRestart(clusterOf([...membersOf(4), silentMember(5)]), 'm1'), /quorum holds/u);
   const withLearner = clusterOf([memberOf(1), memberOf(2, { isLearner: true })]);
   assert.match(adviseRestart(withLearner, 'm2'), /quorum holds/u);
-  assert.match(adviseRestart(withLearner, 'm1'), /Writes stop .* only voting member/u);
+  assert.match(adviseRestart(withLearner, 'm1'), /writes stop .* only voting member/u);
 });
 
 test('a restart stops the writes of two members, and of three with one down', () => {

@@ -78,15 +78,34 @@ async function checkLockHolder(member: Member, pid: number): Promise<Result | un
 export const isMemberProcess = async (member: Member, holder: HostProcess): Promise<boolean> =>
   isOwn(member, holder) || holder.pid === (await findDatabaseHolder(member));
 
+/**
+ * Finds the member's etcd, also after an edit of its data directory or of its ports. Undefined if this user does not see
+ * it.
+ */
+export async function findMemberProcess(member: Member): Promise<HostProcess | undefined> {
+  const pid = await findDatabaseHolder(member);
+  const mayListen = member.view.hasNetwork && member.launch?.hasHostNetwork !== false;
+  let holder = pid === undefined ? undefined : await readProcess(pid);
+  holder ??= mayListen ? await findListeningProcess(member) : undefined;
+  if (holder?.name !== 'etcd' || holder.isExiting) {
+    return undefined;
+  }
+  return holder.pid === pid || member.isServing === true || isOwn(member, holder) ? holder : undefined;
+}
+
+/** A process outside the host's root has that root in the paths of its arguments and variables. */
+export const removeRoot = ({ view }: Member, words: readonly string[]): readonly string[] =>
+  words.map((word) => word.replace(`=${view.root}/`, '=/'));
+
 /** Recognizes the member's own etcd also before it has opened its data, and after the data was moved. */
-function isOwn({ etcd, launch, view }: Member, holder: HostProcess): boolean {
+function isOwn(member: Member, holder: HostProcess): boolean {
+  const { etcd, launch } = member;
   const { installation, dataDirectory } = etcd;
   const { etcdUnit } = supervisorOf(etcd);
   if (etcdUnit !== undefined && findUnit(holder) === `${etcdUnit}.service`) {
     return true;
   }
-  // A process outside the host's root has that root in its paths.
-  const given = holder.args.map((arg) => arg.replace(`=${view.root}/`, '=/'));
+  const given = removeRoot(member, holder.args);
   const args = launch?.args ?? [];
   const hasOwnArguments = args.length > 0 && args.every((arg) => given.includes(arg));
   const hasOwnData = holder.openFiles.some((path) => path.endsWith(`${databaseOf(dataDirectory)} (deleted)`));
