@@ -71,6 +71,10 @@ export const listBrokenVoterPaths = (evidence: ClusterEvidence): readonly Broken
       (member !== findMemberOnHost(evidence) || step === 'moved' || step === 'scheme'),
   );
 
+/** True if only this host's settings name that member, and they name it with a loopback URL. */
+export const isLoopbackSetting = ({ member, fault }: BrokenPath): boolean =>
+  fault.step === 'loopback' && member.id === undefined;
+
 function findOwnFault(
   evidence: ClusterEvidence,
   { rows }: PeerTable,

@@ -36,8 +36,10 @@ export function listPeerLines(evidence: ClusterEvidence): readonly PeerLine[] {
   const { own: ownRow, rows = [] } = findPeerTable(evidence) ?? {};
   const own = findMemberOnHost(evidence);
   const isStopped = ownRow?.answer?.kind === 'refused' && ownRow.closure === undefined;
-  const isLoopback = ({ id }: KnownMember): boolean =>
-    listBrokenPaths(evidence).some(({ member, fault }) => member.id === id && fault.step === 'loopback');
+  const isLoopback = ({ peerUrls }: KnownMember): boolean =>
+    listBrokenPaths(evidence).some(
+      ({ member, fault }) => fault.step === 'loopback' && sharesUrl(member.peerUrls, peerUrls),
+    );
   const toLine = (
     member: KnownMember | undefined,
     url: string,

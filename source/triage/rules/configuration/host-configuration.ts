@@ -226,5 +226,5 @@ const continueAlone = (evidence: ClusterEvidence, name: string): Advice =>
       `the added member cannot join through that URL, so ${name} has all data. Continue with ${name} alone, which also corrects its peer URL`,
       isManagedCluster(evidence) ? onExamined('recover') : onThisHost('repair', '--new-cluster'),
     ),
-    message`on the host of the added member, run ${onOtherHost('triage')}, which shows how to join`,
+    'on the host of the added member, run the join that this command prints at its end',
   );

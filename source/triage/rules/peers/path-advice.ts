@@ -12,7 +12,7 @@ import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
 import { findHostEtcd, findMemberOnHost, isManagedCluster } from '../../evidence/host/own-member.js';
 import { findPeerTable } from '../../evidence/peers/answers.js';
-import { type BrokenPath, listBrokenPaths, type PathFault } from '../../evidence/peers/broken-paths.js';
+import { type BrokenPath, isLoopbackSetting, listBrokenPaths, type PathFault } from '../../evidence/peers/broken-paths.js';
 import type { DialError, MemberAccess, OwnRow } from '../../evidence/peers/evidence.js';
 import { joinAdvice } from '../advice.js';
 import { messageAdvice } from '../start/message-advice.js';
@@ -220,6 +220,15 @@ function adviseOnListedUrl(
   const isWorking = hasQuorum(evidence);
   switch (step) {
     case 'loopback':
+      if (group.every(isLoopbackSetting)) {
+        return {
+          title: `this host’s settings have a loopback peer URL for ${names}, which leads to this host`,
+          next: [
+            message`on ${hosts}, run ${onOtherHost('triage')}, which shows how to correct the member list if it has that URL too`,
+            message`here, put the right URL into ${setting('initial-cluster')}`,
+          ],
+        };
+      }
       return {
         title: `the member list has a loopback peer URL for ${names}, which no other host can reach`,
         next: message`on ${hosts}, run ${onOtherHost('triage')}, which shows how to correct it`,

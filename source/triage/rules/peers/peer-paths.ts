@@ -155,7 +155,9 @@ function summarizePaths(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   if (listKeptPeers(evidence).length === unproven.length) {
     return [];
   }
-  const answers = unproven.map(({ member, row }) => `${memberLabel(member)}: ${describeAnswer(row.answer)}`);
+  const answers = unproven.map(({ member, row }) =>
+    [unproven.length > 1 ? memberLabel(member) : [], describeAnswer(row.answer)].flat().join(': '),
+  );
   if (!unproven.every(({ row }) => row.hasConnection)) {
     return [reportUnknown(`the path to ${names}`, answers)];
   }

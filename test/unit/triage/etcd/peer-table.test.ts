@@ -212,3 +212,14 @@ test('the flags of a member that has stopped during the check are not blamed for
   assert.equal(judge('timeout').ofPaths?.code, 'own-peer-port-closed');
   assert.equal(judge('unreachable').ofPaths?.severity, 'ok');
 });
+
+test('a loopback URL that only this host’s settings have is corrected there, and marks only its own row', () => {
+  const configured = { id: undefined, clientUrls: [], route: 'none' } as const;
+  const own = { ...silentMember(1), ...configured };
+  const other = { ...silentMember(2), ...configured, peerUrls: ['https://localhost:2380'] };
+  const peers = { own: { url: own.peerUrls[0] ?? '' }, rows: [rowOf(other, { kind: 'refused' })] };
+  const { ofPaths } = triage(peers, [own, other], { ...noQuorum, membership: notRead('refused') });
+  assert.ok(ofPaths);
+  assert.match(nextText(ofPaths, noCommandFlags), /--initial-cluster/u);
+  assert.equal(formatFacts(ofPaths.evidence).match(/its own host/gu)?.length, 1);
+});
