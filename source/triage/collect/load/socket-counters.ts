@@ -3,6 +3,7 @@ import { errorCode } from '../../../../node-core/shared/disk-error.js';
 import { readEnvironment } from '../../../base/current-run.js';
 import { canonicalHost } from '../../../host/network/address-syntax.js';
 import type { FlagUrl } from '../../../host/network/flag-urls.js';
+import { scaleTimeout } from '../../../host/probe-budget.js';
 
 type Address = Pick<FlagUrl, 'host' | 'port'>;
 
@@ -21,6 +22,11 @@ export interface Socket {
   readonly ackedAgoMs: number;
 }
 
+interface SsFailure {
+  readonly problem: string;
+  readonly isLate?: boolean;
+}
+
 const timeoutMs = 5_000;
 /** Enough for 50,000 local connections. */
 const outputBytesMax = 64 * 1024 ** 2;
@@ -29,17 +35,26 @@ const outputBytesMax = 64 * 1024 ** 2;
 export function runSs(
   flags: '-tin' | '-tinp',
   urls: readonly Pick<Address, 'port'>[],
-): Promise<string | { readonly problem: string }> {
+): Promise<string | SsFailure> {
   const filter = [...new Set(urls.map(({ port }) => port))]
     .map((port) => `sport = :${port} or dport = :${port}`)
     .join(' or ');
   // Red Hat installs it in /usr/sbin, which cron leaves out of the path.
   const env = { ...readEnvironment(), PATH: `${readEnvironment()['PATH'] ?? '/usr/bin'}:/usr/sbin:/sbin` };
-  const options = { env, timeout: timeoutMs, killSignal: 'SIGKILL', maxBuffer: outputBytesMax } as const;
-  const running = new Promise<string | { problem: string }>((resolve) => {
+  const options = {
+    env,
+    timeout: scaleTimeout(timeoutMs),
+    killSignal: 'SIGKILL',
+    maxBuffer: outputBytesMax,
+  } as const;
+  const running = new Promise<string | SsFailure>((resolve) => {
     execFile('ss', [flags, 'state', 'established', `( ${filter} )`], options, (error, output) => {
       const problem = error?.killed ? 'ss did not finish in time' : ssProblems[errorCode(error) ?? ''];
-      resolve(error === null ? output : { problem: problem ?? `ss failed with code ${error.code}` });
+      resolve(
+        error === null
+          ? output
+          : { problem: problem ?? `ss failed with code ${error.code}`, isLate: error.killed === true },
+      );
     });
   });
   return running.catch(() => ({ problem: 'ss cannot be run' }));

@@ -1,11 +1,11 @@
 /** Finds the connections that etcd itself has with its peers. Each member dials each other member. */
 
-import { isIP } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
+import { noteGap } from '../../../host/probe-budget.js';
 import type { PeerRow } from '../../evidence/peers/evidence.js';
 import { formatEnds, parseSockets, runSs, type Socket } from '../load/socket-counters.js';
-import type { Peer, PeerAddress } from './peer-address.js';
+import { isNamed, listSharedAddresses, type Peer, type PeerAddress } from './peer-address.js';
 
 /**
  * The member that was dialled sends a link heartbeat every 1.7 s (etcd: rafthttp/stream.go). A connection stays
@@ -53,7 +53,13 @@ export async function watchConnections(
       '-tin',
       [...peerPorts, ...ownPorts].map((port) => ({ port })),
     );
-    return typeof output === 'string' ? parseSockets(output).filter(isLive) : undefined;
+    if (typeof output === 'string') {
+      return parseSockets(output).filter(isLive);
+    }
+    if (output.isLate) {
+      noteGap({ probe: 'listing the connections of etcd', hides: 'peers', isTentative: true });
+    }
+    return undefined;
   };
   const select = (sockets: readonly Socket[]): LiveConnections => ({
     outgoing: sockets.map(({ remote }) => remote).filter(({ port }) => peerPorts.includes(port)),
@@ -103,7 +109,7 @@ export function readConnections(
   seen: LiveConnections,
 ): Pick<PeerRow, 'hasConnection' | 'isCalling' | 'sharedAddress'> {
   const allPlaces = peers.flatMap((each) => each.places);
-  const named = places.filter(({ url, host }) => isIP(host) === 0 && !isLoopbackUrl(url));
+  const named = places.filter(isNamed);
   // etcd's container may resolve a name differently.
   const mayResolveDifferently = live.outgoing.some(
     ({ host, port }) =>
@@ -116,11 +122,8 @@ export function readConnections(
   const hasUnknownCaller = seen.callers.some((caller) => !peers.some((each) => each.hosts.includes(caller)));
   const isUnsure = hasUnknownCaller || seen.callers.some((caller) => hosts.includes(caller));
   // A proxy that routes by name has one address for all members, but does not call.
-  const [sharedAddress] = named.flatMap((place) =>
-    [own, ...allPlaces]
-      .filter((other) => other.port === place.port && other.host !== place.host && !places.includes(other))
-      .flatMap((other) => other.addresses.filter((each) => place.addresses.includes(each)))
-      .filter((address) => address === own.localAddress || live.callers.includes(address)),
+  const sharedAddress = listSharedAddresses(places, [own, ...allPlaces]).find(
+    (address) => address === own.localAddress || live.callers.includes(address),
   );
   if (sharedAddress !== undefined && !mayResolveDifferently) {
     return { sharedAddress };

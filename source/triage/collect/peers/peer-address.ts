@@ -1,5 +1,5 @@
 import { lookup } from 'node:dns/promises';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { isIP } from 'node:net';
 import { filterAsync } from '../../../base/collections.js';
 import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import {
@@ -10,6 +10,7 @@ import {
 } from '../../../host/network/address-syntax.js';
 import { findAliasAddress } from '../../../host/network/host-aliases.js';
 import { hasAddress } from '../../../host/network/local-address.js';
+import { observeOrDefault } from '../../../host/observe.js';
 import type { MemberEvidence } from '../../evidence/cluster/evidence.js';
 
 /** The place that a URL names on this host. */
@@ -27,10 +28,14 @@ const lookupTimeoutMs = 1_000;
 
 export async function resolveUrl(url: string): Promise<PeerAddress> {
   const { host = '', port = 0 } = parseEndpointUrl(url) ?? {};
-  const found = await Promise.race([
-    host === '' ? [] : lookup(findAliasAddress(host) ?? host, { all: true }).catch(() => []),
-    sleep(lookupTimeoutMs, [], { ref: false }),
-  ]);
+  const gap = { probe: `the lookup of ${host}`, hides: 'peers', isTentative: true } as const;
+  const looking = async () => (host === '' ? [] : lookup(findAliasAddress(host) ?? host, { all: true }));
+  const found = await observeOrDefault(
+    gap,
+    looking().catch(() => []),
+    [],
+    lookupTimeoutMs,
+  );
   const addresses = found
     .map(({ address }) => canonicalHost(address))
     .filter((each) => !isLoopback(each) && !isWildcard(each));
@@ -45,6 +50,22 @@ export interface Peer {
   /** The names and addresses from which it may call. */
   readonly hosts: readonly string[];
 }
+
+/** Lists the addresses to which a name of the member leads, and a URL with another host too. */
+export function listSharedAddresses(
+  places: readonly PeerAddress[],
+  all: readonly PeerAddress[],
+): readonly string[] {
+  return places
+    .filter(isNamed)
+    .flatMap((place) =>
+      all
+        .filter((other) => other.port === place.port && other.host !== place.host && !places.includes(other))
+        .flatMap((other) => other.addresses.filter((each) => place.addresses.includes(each))),
+    );
+}
+
+export const isNamed = ({ url, host }: PeerAddress): boolean => isIP(host) === 0 && !isLoopbackUrl(url);
 
 export async function locatePeer(member: MemberEvidence): Promise<Peer> {
   const resolveAll = (urls: readonly string[]) => Promise.all(urls.filter(parseEndpointUrl).map(resolveUrl));

@@ -20,7 +20,7 @@ import { type LiveConnections, readConnections, watchConnections } from './live-
 import { readMemberAccess } from './member-access.js';
 import { probeOutboundPath } from './outbound-path.js';
 import { listOwnPorts } from './own-port.js';
-import { locatePeer, resolveUrl } from './peer-address.js';
+import { listSharedAddresses, locatePeer, resolveUrl } from './peer-address.js';
 import { findDialError, findRejectedCalls, isProxyError, readLastRun } from './peer-log.js';
 import { findPeerProxy } from './proxy-variables.js';
 
@@ -71,7 +71,15 @@ export async function probePeers(
   const isSound = ({ answer, hasConnection, isCalling, sharedAddress }: PeerRow): boolean =>
     answer.kind === 'member' && hasConnection !== false && isCalling !== false && sharedAddress === undefined;
   const hasLeader = findValue(own?.status)?.leader !== undefined;
-  if (hasLeader && addConnections(watch?.first).every(isSound) && ownRow?.closure === undefined) {
+  // The young stream of a follower does not count at the first look, and only its calls prove a shared address.
+  const allPlaces = peers.flatMap(({ places }) => places);
+  const mayShareAddress = peers.some(({ places }) => listSharedAddresses(places, allPlaces).length > 0);
+  if (
+    hasLeader &&
+    !mayShareAddress &&
+    addConnections(watch?.first).every(isSound) &&
+    ownRow?.closure === undefined
+  ) {
     return { own: ownRow, rows: addConnections(watch?.first) };
   }
   const lacksCall = (live: LiveConnections): boolean =>
