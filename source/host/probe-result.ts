@@ -22,6 +22,8 @@ export interface ProbeFailure {
   readonly reason: ProbeFailureReason;
   /** One sentence. */
   readonly message: string;
+  /** Set with the reason `tls` if this client has no CA file or no certificate for the member. */
+  readonly lacksTlsFile?: true;
 }
 
 export type ProbeFailureReason =

@@ -40,14 +40,17 @@ export function chooseSnapshotSource(evidence: ClusterEvidence): SnapshotSource 
   );
   // The linearizable read may have failed only because an isolated member was asked for it.
   const isMajority = connected.length >= quorumSize(findVoters(evidence).length);
-  const isSure = connected.length > 0 && (isMajority || evidence.quorumRead.known);
+  const isSure = connected.some(maySendData) && (isMajority || evidence.quorumRead.known);
   const rank = ({ status }: RespondingMember): number =>
     (raftLag(evidence, status) ?? 0) >= raftLagWarning ? 2 : Number(status.memberId === leader?.id);
-  const [chosen] = isSure
+  const ranked = isSure
     ? connected.toSorted((a, b) => rank(a) - rank(b) || a.status.latencyMs - b.status.latencyMs)
     : voters.toSorted((a, b) => b.status.appliedIndex - a.status.appliedIndex);
+  const chosen = ranked.find(maySendData);
   if (chosen?.member.endpoint === undefined) {
-    return { kind: 'none', reason: describeMissingMembers(evidence) };
+    const inTheClear =
+      'only members without TLS respond, and their snapshot would travel in the clear: to allow that, name one of them in --endpoints';
+    return { kind: 'none', reason: ranked.length > 0 ? inTheClear : describeMissingMembers(evidence) };
   }
   return {
     kind: 'member',
@@ -56,6 +59,8 @@ export function chooseSnapshotSource(evidence: ClusterEvidence): SnapshotSource 
     doubt: isSure ? undefined : 'no healthy majority responds, so the newest changes may be missing',
   };
 }
+
+const maySendData = ({ member }: RespondingMember): boolean => member.isOutsideTls !== true;
 
 const hasCorruptData = ({ alarms, memberId }: MemberStatus): boolean =>
   alarms.some((each) => each.alarm === 'CORRUPT' && each.memberId === memberId);

@@ -235,6 +235,8 @@ export interface AuthApi {
 export interface ServedCertificate {
   readonly subject: string;
   readonly issuer: string;
+  /** The authority key identifier in hex, which tells two CAs with the same name apart. Old certificates lack it. */
+  readonly issuerKey?: string | undefined;
   readonly validFromMs: number;
   readonly validToMs: number;
 }

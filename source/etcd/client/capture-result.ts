@@ -1,6 +1,6 @@
-import { buildProbeFailure, type ProbeFailureReason, type ProbeResult } from '../../host/probe-result.js';
+import type { ProbeFailureReason, ProbeResult } from '../../host/probe-result.js';
 import type { EtcdClient } from './api.js';
-import { EtcdError, type EtcdErrorKind } from './errors.js';
+import { EtcdError, type EtcdErrorKind, MissingTlsFileError } from './errors.js';
 
 const timeoutMinMs = 1_500;
 
@@ -33,6 +33,7 @@ const reasons: Readonly<Record<EtcdErrorKind, ProbeFailureReason>> = {
   'other-cluster': 'other-cluster',
   'two-clusters': 'other-cluster',
   withheld: 'out-of-reach',
+  unencrypted: 'not-asked',
   internal: 'failed',
 };
 
@@ -44,6 +45,7 @@ export async function captureResult<T>(call: Promise<T>): Promise<ProbeResult<T>
     if (!(error instanceof EtcdError)) {
       throw error;
     }
-    return buildProbeFailure(reasons[error.kind], error.message);
+    const why = { reason: reasons[error.kind], message: error.message };
+    return { known: false, why: error instanceof MissingTlsFileError ? { ...why, lacksTlsFile: true } : why };
   }
 }

@@ -1,5 +1,5 @@
 import { type EndpointAddress, isSocketUrl } from './endpoint-address.js';
-import { EtcdError, type EtcdErrorKind } from './errors.js';
+import { EtcdError, type EtcdErrorKind, MissingTlsFileError } from './errors.js';
 
 /** The reason that an HTTP/2 connection to an endpoint failed. */
 export type ConnectFailure =
@@ -44,7 +44,11 @@ interface FailureDescription {
 export function connectError(address: EndpointAddress, failure: ConnectFailure): EtcdError {
   const { kind, text } = describeFailure(address, failure);
   const detail = 'detail' in failure ? failure.detail : failure.reason;
-  return new EtcdError(kind, `${address.endpoint} ${text}`, detail, address.endpoint);
+  const lacksFile =
+    failure.reason === 'client-certificate-required' ||
+    (failure.reason === 'unknown-authority' && !failure.hasCa);
+  const ErrorType = lacksFile ? MissingTlsFileError : EtcdError;
+  return new ErrorType(kind, `${address.endpoint} ${text}`, detail, address.endpoint);
 }
 
 function describeFailure(address: EndpointAddress, failure: ConnectFailure): FailureDescription {

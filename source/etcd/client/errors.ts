@@ -26,6 +26,8 @@ export type EtcdErrorKind =
   | 'two-clusters'
   /** No connection was made, because the password must not go there. */
   | 'withheld'
+  /** No connection was made, because the URL has no TLS, and this client may not go there without it. */
+  | 'unencrypted'
   | 'internal';
 
 /** A range of keys that a role of the user allows. */
@@ -72,6 +74,9 @@ export class EtcdError extends ExpectedError {
 
 /** A write that was sent, and that etcd may have applied in spite of the error. */
 export class UnknownOutcomeError extends EtcdError {}
+
+/** A handshake that fails because this client has no CA file or no certificate. It shows no fault of the member. */
+export class MissingTlsFileError extends EtcdError {}
 
 /** True if the same request may succeed a moment later. */
 export const isTransient = ({ kind }: EtcdError): boolean =>

@@ -1,6 +1,6 @@
 import { startTimeout } from '../../base/start-timeout.js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
-import { type ConnectOptions, usesVerifiedTls } from '../connect/options.js';
+import { type ConnectOptions, leavesTls, usesVerifiedTls } from '../connect/options.js';
 import type { Endpoint } from './api.js';
 import { type ListedMember, normalizeUrl } from './cluster-vote.js';
 import type { ClientEnvironment } from './environment.js';
@@ -20,7 +20,7 @@ const routeLastsMs = { direct: Infinity, loopback: Infinity, tunnel: 30_000, unk
 
 /**
  * Decides where a client with a password may connect. Behind a tunnel, a member's URL can lead to any host of the
- * operator's own network. Each link asks before it dials, so no call can take a password or a token past the gate.
+ * operator's own network. A member list may also have URLs without TLS. Each link asks before it dials, so no call can take a password or a token past the gate.
  */
 export class LoginGate {
   readonly #parts: LoginGateParts;
@@ -39,13 +39,24 @@ export class LoginGate {
 
   /** False if the endpoint may be used without asking `findRefusal`. */
   guards(endpoint: Endpoint): boolean {
-    const { user, tls, endpoints, otherMembers = [], socketPath } = this.#parts.options;
+    const { user, tls, requiresTls, endpoints, otherMembers = [], socketPath } = this.#parts.options;
+    if (leavesTls(endpoint, endpoints)) {
+      return user !== undefined || requiresTls === true;
+    }
     const isNamed = socketPath !== undefined || includesUrl([...endpoints, ...otherMembers], endpoint);
     return user !== undefined && !usesVerifiedTls(endpoint, { tls }) && !isNamed;
   }
 
   /** Returns the reason why a guarded endpoint must not be used. It sends credentials only to the named endpoints. */
   async findRefusal(endpoint: Endpoint): Promise<EtcdError | undefined> {
+    const { endpoints, requiresTls } = this.#parts.options;
+    if (leavesTls(endpoint, endpoints)) {
+      const reason = requiresTls
+        ? '--insecure-transport=false forbids that'
+        : 'the password would travel in the clear: to allow that, add the URL to --endpoints';
+      const message = `${endpoint} has no TLS, and is not probed because ${reason}.`;
+      return new EtcdError('unencrypted', message, 'no TLS', endpoint);
+    }
     if (await this.#permits(endpoint)) {
       return undefined;
     }

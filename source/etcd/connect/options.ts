@@ -1,6 +1,6 @@
 import type { CommandFlags } from '../../messages/command-flags.js';
 import type { KnownMembers } from '../distributions/known-members.js';
-import { parseEndpointUrl } from './endpoint.js';
+import { formatEndpointUrl, parseEndpointUrl } from './endpoint.js';
 
 /** The options of a connection, after flags, variables and files were read. */
 export interface ConnectOptions {
@@ -22,6 +22,8 @@ export interface ConnectOptions {
   /** The flags for the commands that this client's errors suggest. The default is the connection of the run. */
   readonly commandFlags?: CommandFlags | undefined;
   readonly tls: TlsOptions | undefined;
+  /** True if `--insecure-transport=false` forbids every connection without TLS. */
+  readonly requiresTls?: boolean;
   /**
    * Reads the files of `tls` again, because they may be renewed during a session. Rejects when they cannot be
    * read.
@@ -70,3 +72,13 @@ export function localConnection(...endpoints: readonly string[]): ConnectOptions
 /** Only verified TLS proves which server is at an address that the operator has not named, and so lets a password go there. */
 export const usesVerifiedTls = (url: string, { tls }: Pick<ConnectOptions, 'tls'>): boolean =>
   parseEndpointUrl(url)?.secure === true && tls?.skipVerify !== true;
+
+/** True for a URL without TLS that the operator has not named, on a connection that uses TLS. No secret may go there. */
+export function leavesTls(url: string, endpoints: readonly string[]): boolean {
+  const address = parseEndpointUrl(url);
+  return (
+    address?.secure === false &&
+    !endpoints.includes(formatEndpointUrl(address)) &&
+    endpoints.some((each) => parseEndpointUrl(each)?.secure)
+  );
+}

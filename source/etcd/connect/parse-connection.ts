@@ -67,6 +67,7 @@ export async function parseConnection(inputs: ConnectionInputs): Promise<Connect
     endpoints: parseEndpoints(read('endpoints'), tls !== undefined || insistOnTls, insistOnTls),
     ...(inputs.otherMembers === undefined ? {} : { otherMembers: inputs.otherMembers }),
     tls,
+    ...(insistOnTls && { requiresTls: true }),
     ...(tls === undefined ? {} : { rereadTls: () => readTls(inputs, read) }),
     user: await readUser(inputs, read),
     ...parseTimes(read),

@@ -2,6 +2,7 @@ import type { EtcdClient } from '../../../etcd/client/api.js';
 import { captureResult } from '../../../etcd/client/capture-result.js';
 import { normalizeUrl } from '../../../etcd/client/cluster-vote.js';
 import { ignoreDenied } from '../../../etcd/client/read-failure.js';
+import { leavesTls } from '../../../etcd/connect/options.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import { isRenewalDue } from '../../../host/credentials/validity.js';
 import { buildProbeFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
@@ -205,7 +206,10 @@ async function probeMember(
   clusterId: bigint | undefined,
   hasLoopbackOnly: boolean,
 ): Promise<ProbedMember> {
-  const urls = listed.clientUrls.filter((url) => canProbe(context, url));
+  const isPlain = (url: string): boolean => leavesTls(url, context.client.endpoints);
+  const urls = listed.clientUrls.every(isPlain)
+    ? listed.clientUrls
+    : listed.clientUrls.filter((url) => !isPlain(url));
   const advertised = await Promise.all(urls.map((endpoint) => probeEndpoint(context, endpoint)));
   const direct = advertised.find((result) => isMember(result, listed, clusterId));
   const indirect =
@@ -231,6 +235,7 @@ async function probeMember(
     route,
     ...(route === 'configured' && advertised.some(isDown) && { isAdvertisedSilent: true as const }),
     ...(route !== 'advertised' && withheld !== undefined && !isLost && { isWithheld: true as const }),
+    ...(endpoint !== undefined && isPlain(endpoint) && { isOutsideTls: true as const }),
     status,
     ...(await readCertificate(context, endpoint, hadHandshake(status), before)),
     metrics: buildProbeFailure('not-asked', 'its metrics were not read'),
@@ -257,18 +262,6 @@ function isMember({ status }: EndpointResult, { id }: KnownMember, clusterId: bi
   return id === undefined || status.value.memberId === id;
 }
 
-/**
- * False for a URL without TLS when the configured endpoints use TLS: passwords and tokens must not be sent in
- * the clear.
- */
-function canProbe({ client }: ProbeContext, url: string): boolean {
-  return isSecure(url) || !client.endpoints.some(isSecure);
-}
-
-function isSecure(url: string): boolean {
-  return /^https:/i.test(url);
-}
-
 function buildNotProbedResult(
   { id, name, clientUrls: [url] }: KnownMember,
   hasLoopbackOnly: boolean,
@@ -276,9 +269,6 @@ function buildNotProbedResult(
   const skip = (reason: string) => buildProbeFailure('not-asked', reason);
   if (hasLoopbackOnly) {
     return skip(`it only advertises ${url}, which does not lead to its host`);
-  }
-  if (url !== undefined) {
-    return skip(`it advertises ${url}, which is not probed because this connection uses TLS`);
   }
   if (id === undefined) {
     return skip('its client URL is not known on this host: name it with --endpoints');

@@ -60,7 +60,7 @@ export async function addPeerContact(
   };
   return Promise.all(
     members.map(async (member) => {
-      if (member.route === 'none' && (member.isWithheld === true || advertisesLoopback(member, members))) {
+      if (member.route === 'none' && (isShutOut(member) || advertisesLoopback(member, members))) {
         return applyContact(member, await findContact(member));
       }
       if (isUnpublished(member) && !isUnstarted(member)) {
@@ -82,6 +82,12 @@ export async function addPeerContact(
  */
 const isBehindTunnel = (members: readonly MemberEvidence[], configured: readonly EndpointResult[]): boolean =>
   members.every(({ route }) => route !== 'advertised') && configured.every(({ status }) => status.known);
+
+/** True if this client may not ask the member, or lacks the files for its handshake. */
+const isShutOut = ({ isWithheld, isOutsideTls, status }: MemberEvidence): boolean =>
+  isWithheld === true ||
+  (!status.known &&
+    (status.why.lacksTlsFile === true || (isOutsideTls === true && status.why.reason === 'not-asked')));
 
 const isUnreached = ({ id, status, clientUrls }: MemberEvidence): boolean =>
   id !== undefined &&

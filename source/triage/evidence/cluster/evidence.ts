@@ -1,4 +1,5 @@
 import type { FreeSpace } from '../../../base/files/free-space.js';
+import type { ServedCertificate } from '../../../etcd/client/api.js';
 import type { CertificateFiles } from '../../../etcd/connect/discovery/disk-certificates.js';
 import type { HostEtcd, HostSqlStore } from '../../../etcd/distributions/installation.js';
 import type { KnownMember, MemberSource } from '../../../etcd/distributions/known-members.js';
@@ -261,6 +262,8 @@ export interface LocalInstallation {
    * Only a later probe shows whether the WAL has grown meanwhile.
    */
   readonly indexAheadOfLog?: number | undefined;
+  /** The target of a downgrade in the database of a running 3.5 member, whose status does not report it. */
+  readonly storedDowngradeTo?: string | undefined;
   /** The members before the rescue on this host, as long as their data is kept here. */
   readonly membersBeforeRescue?: readonly KnownMember[] | undefined;
   /** The revision of that kept data. */
@@ -360,6 +363,8 @@ export interface MemberEvidence {
   readonly isAdvertisedSilent?: true;
   /** Set if its advertised URL was not probed, because the password must not go there. */
   readonly isWithheld?: true;
+  /** Set if `endpoint` has no TLS, unlike the operator's connection. It is asked about itself, and never for data. */
+  readonly isOutsideTls?: true;
   readonly status: ProbeResult<MemberStatus>;
   /** For a member that cannot be reached from this host: whether a member that responds is connected to it. */
   readonly contact?: PeerContact | undefined;
@@ -438,7 +443,9 @@ export interface AlarmEvidence {
 }
 
 /** The certificate that a member serves on its client port. Dates are wall time, in milliseconds. */
-export interface CertificateEvidence extends Validity {
+export interface CertificateEvidence
+  extends Validity,
+    Partial<Pick<ServedCertificate, 'issuer' | 'issuerKey'>> {
   readonly subject: string;
 }
 
