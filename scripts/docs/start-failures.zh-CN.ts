@@ -15,6 +15,8 @@ export const chineseCauses = {
   'config-file': '无法读取配置文件。',
   'wrong-owner': '无权使用数据目录。',
   'version-mismatch': '数据来自更新版本的 etcd。',
+  'newer-entry': '在应用更新版本的 etcd 写入的 WAL 条目时崩溃。',
+  'downgrade-enabled': '数据中启用了 etcd 3.5 无法执行的降级。',
   'cluster-version': '版本与集群不兼容。',
   'v2-data': '存在此版本不接受的 v2 数据。',
   'leftover-learners': '数据库中的 learner 数量超过上限。',

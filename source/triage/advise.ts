@@ -37,5 +37,7 @@ export {
   replacePodCommand,
 } from './rules/steps/pods.js';
 export { explainWipe } from './rules/steps/prevent-wipe.js';
+export { describeSmallerQuota } from './rules/steps/raise-quota.js';
 export { nameSnapshot, saveSideCommand } from './rules/steps/save-side.js';
 export { needsStop } from './rules/steps/stop-first.js';
+export { adviseUpgradeOfCrashed } from './rules/steps/upgrade-crashed.js';

@@ -7,6 +7,8 @@ export interface Fields {
   /** The encoded names, in hex. Go compares them byte by byte. */
   readonly subject: string;
   readonly issuer: string;
+  /** The key id in the authority key identifier, in hex. Empty without one. */
+  readonly issuerKey: string;
   readonly hasStrongDigest: boolean;
   /** A certificate of version 1 has no extensions, so it can sign only if the CA file contains it. */
   readonly signingRight: 'always' | 'if-trusted' | 'never';
@@ -21,7 +23,15 @@ export interface Fields {
 }
 
 export const nameTags = { dns: 0x82, ip: 0x87 };
-const tags = { boolean: 1, integer: 2, version: 0xa0, extensions: 0xa3, permitted: 0xa0, excluded: 0xa1 };
+const tags = {
+  boolean: 1,
+  integer: 2,
+  keyId: 0x80,
+  version: 0xa0,
+  extensions: 0xa3,
+  permitted: 0xa0,
+  excluded: 0xa1,
+};
 
 /** The encoded object ids of extensions, below 2.5.29. */
 const ids = {
@@ -34,6 +44,8 @@ const ids = {
 };
 /** Policy mappings and policy constraints. Without them, policies restrict nothing. */
 const policyRules = ['551d21', '551d24'];
+/** It is not in `ids`, because Go refuses it as a critical extension. */
+const authorityKeyId = '551d23';
 const keyCertSign = 0x04;
 
 /** RSA and ECDSA with SHA-256, SHA-384 or SHA-512, and Ed25519. */
@@ -76,6 +88,7 @@ function parseFields(body: readonly Element[]): Fields {
   return {
     subject: toHex(subject),
     issuer: toHex(issuer),
+    issuerKey: toHex(findTag(listChildren(read(authorityKeyId)), tags.keyId)),
     hasStrongDigest: isStrong(listChildren(algorithm)),
     signingRight: hasVersion ? (isAuthority ? 'always' : 'never') : 'if-trusted',
     intermediatesMax: pathLength

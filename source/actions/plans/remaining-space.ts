@@ -1,10 +1,11 @@
 import { formatCount, percent } from '../../base/text/quantities.js';
 import { joinTexts, type Text } from '../../messages/message.js';
 import { onExamined, type TypedCommand } from '../../messages/typed-command.js';
+import { describeSmallerQuota } from '../../triage/advise.js';
 import { nameSnapshot } from '../../triage/evidence/cluster/default-arguments.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findRespondingMembers, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
-import { hasAlarm, measureKnownUse } from '../../triage/evidence/cluster/storage.js';
+import { findSmallerQuota, hasAlarm, measureKnownUse } from '../../triage/evidence/cluster/storage.js';
 import type { MaintenancePlan } from './plan.js';
 import { mostlyLivePart, nearlyFullPart, testWriteRevisions } from './reclaim-target.js';
 import type { SizeChange } from './steps.js';
@@ -36,6 +37,13 @@ export function describeRemainingSpace(
     text: joinTexts([state, ...usage, next], ' '),
     commands: [command],
   });
+  const smaller = findSmallerQuota(evidence);
+  if (smaller !== undefined) {
+    return advise(
+      `${describeSmallerQuota(smaller)}, so delete nothing. To see how to raise it`,
+      onExamined('triage'),
+    );
+  }
   return isHistory
     ? advise(
         `To drop the ${formatCount(revisions, 'kept revision')}, and every undo with them`,

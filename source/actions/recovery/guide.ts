@@ -10,6 +10,7 @@ import { editProse, message, setting, type Text } from '../../messages/message.j
 import { placeSettings } from '../../messages/render.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import {
+  adviseUpgradeOfCrashed,
   commandsOf,
   describeCorrection,
   describeWrongClusterRisk,
@@ -19,6 +20,7 @@ import {
 import { isDefragmenting } from '../../triage/evidence/cluster/defragmentation.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { mayRun, measureMargin } from '../../triage/evidence/cluster/margin.js';
+import { findNewerEntryCrash, type NewerEntryCrash } from '../../triage/evidence/cluster/newer-entry.js';
 import { describeTunnelView, isLoginImpossible, isQuorumLost } from '../../triage/evidence/cluster/quorum.js';
 import {
   findCutOffVoters,
@@ -334,6 +336,10 @@ function explainPossibleQuorum(
       first: [`${wait} Run this again once it runs.`],
     };
   }
+  const crash = findNewerEntryCrash(evidence);
+  if (crash !== undefined) {
+    return describeCrash(evidence, crash);
+  }
   // A learner starts no election, so it names its last leader forever.
   const led = findRespondingMembers(evidence).find(
     ({ member, status }) => status.leader !== undefined && !member.isLearner,
@@ -378,23 +384,35 @@ function describeBrokenPath(evidence: ClusterEvidence, path: Verdict): QuorumDou
   const mayBeLost = listBrokenVoterPaths(evidence).every(({ fault }) =>
     ['name', 'shared-address', 'route', 'firewall'].includes(fault.step),
   );
-  const lastResort = isManagedCluster(evidence)
-    ? message`save this member’s data with ${onExamined('snapshot', 'save', 'FILE')}, and restore it with the steps below`
-    : findMemberOnHost(evidence) === undefined
-      ? message`on the host of a member that is left, ${onOtherHost('rescue', '--dry-run')}`
-      : onExamined('rescue', '--dry-run');
   return {
     title: path.title,
     first: [
       `${wait} The other members may run, and have all data: ${formatFacts(path.evidence)}.`,
       message`${editProse(joinSteps(path.next), 0, capitalize)}.`,
       ...(path.commands?.length ? [message`For the commands, run ${onExamined('triage')}`] : []),
-      ...(mayBeLost
-        ? [message`Only if you have seen that the other hosts are lost permanently: ${lastResort}`]
-        : []),
+      ...(mayBeLost ? [describeLastResort(evidence)] : []),
     ],
     restore: mayBeLost ? describeDistributionRestore(evidence) : undefined,
   };
+}
+
+const describeCrash = (evidence: ClusterEvidence, crash: NewerEntryCrash): QuorumDoubt => ({
+  title: `members ${crash.isSeen ? 'crash' : 'may have crashed'} on a WAL entry of a newer etcd`,
+  first: [
+    message`${wait} ${editProse(adviseUpgradeOfCrashed(crash), 0, capitalize)}.`,
+    describeLastResort(evidence),
+  ],
+  restore: describeDistributionRestore(evidence),
+});
+
+function describeLastResort(evidence: ClusterEvidence): Text {
+  const condition = 'Only if you have seen that the other hosts are lost permanently';
+  if (isManagedCluster(evidence)) {
+    return message`${condition}: save this member’s data with ${onExamined('snapshot', 'save', 'FILE')}, and restore it with the steps below`;
+  }
+  return findMemberOnHost(evidence) === undefined
+    ? message`${condition}: on the host of a member that is left, ${onOtherHost('rescue', '--dry-run')}`
+    : message`${condition}: ${onExamined('rescue', '--dry-run')}`;
 }
 
 function describeUnknownMembers(evidence: ClusterEvidence): QuorumDoubt {

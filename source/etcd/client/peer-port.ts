@@ -128,6 +128,21 @@ export async function readPeerRevision(url: string, options: PeerOptions): Promi
   return revision === undefined ? undefined : Number(revision);
 }
 
+export interface PeerVersions {
+  readonly server: string;
+  /** Such as `3.5`. Undefined until the members have agreed on a version. */
+  readonly cluster: string | undefined;
+}
+
+/** Undefined without a response. */
+export async function readPeerVersions(url: string, options: PeerOptions): Promise<PeerVersions | undefined> {
+  const response = await get(url, '/version', '', options);
+  const body = 'body' in response ? response.body : '';
+  const server = /"etcdserver":"(\d+\.\d+\.[\w.-]{1,20})"/u.exec(body)?.[1];
+  const cluster = /"etcdcluster":"(\d{1,3}\.\d{1,3})\./u.exec(body)?.[1];
+  return server === undefined ? undefined : { server, cluster };
+}
+
 const bodyLengthMax = 64 * 1024;
 
 const badResponse: PeerFailure = { isConnected: true, outcome: 'failed', status: 200 };

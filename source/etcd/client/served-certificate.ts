@@ -1,5 +1,6 @@
 import { connect as connectTcp } from 'node:net';
 import { connect as connectTls, type PeerCertificate } from 'node:tls';
+import { readFields } from '../../../node-core/shared/trust/fields.js';
 import type { Endpoint, ServedCertificate } from './api.js';
 import { dialOptions } from './endpoint-address.js';
 import type { ProbeOptions } from './probe.js';
@@ -59,17 +60,18 @@ export function readServedCertificate(
   });
 }
 
-function toServedCertificate(certificate: PeerCertificate): ServedCertificate {
+export function toServedCertificate(certificate: PeerCertificate): ServedCertificate {
   return {
     subject: distinguishedName(certificate.subject),
     issuer: distinguishedName(certificate.issuer),
+    issuerKey: readFields(certificate)?.issuerKey || undefined,
     validFromMs: Date.parse(certificate.valid_from),
     validToMs: Date.parse(certificate.valid_to),
   };
 }
 
 /** `CN=m1,O=etcd`: the parts in the order of the certificate. */
-function distinguishedName(name: object): string {
+function distinguishedName(name: object = {}): string {
   return Object.entries(name)
     .map(([part, value]) => `${part}=${sanitizeText(String(value))}`)
     .join(',');

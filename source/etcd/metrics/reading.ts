@@ -1,3 +1,4 @@
+import { toMinorVersion } from '../../../node-core/shared/etcd-version.js';
 import { parseHexId } from '../../../node-core/shared/hex-id.js';
 import type { Histogram } from './histogram.js';
 import { createSeriesParser, parseValue, type Series } from './parse-series.js';
@@ -11,6 +12,8 @@ export interface MetricsReading extends Omit<SingleValues, 'keys'> {
   readonly atMs: number;
   /** The member that the page is about. Undefined when it does not say so. */
   readonly memberId: bigint | undefined;
+  /** Such as `3.5`. Undefined until the members have agreed on a version. */
+  readonly clusterVersion?: string | undefined;
   /** Wall time by the member's clock, in milliseconds. */
   readonly startedAtMs: number | undefined;
   /** How far the member's clock is ahead of this host's clock. Undefined unless the two provably differ. */
@@ -84,6 +87,7 @@ const values = {
 type SingleValues = Readonly<Record<keyof typeof values, number | undefined>>;
 
 const serverId = 'etcd_server_id';
+const clusterVersion = 'etcd_cluster_version';
 const startTime = 'process_start_time_seconds';
 const walFsync = 'etcd_disk_wal_fsync_duration_seconds_bucket';
 const backendCommit = 'etcd_disk_backend_commit_duration_seconds_bucket';
@@ -98,6 +102,7 @@ const parseSeries = createSeriesParser(
   [
     ...Object.values(values),
     serverId,
+    clusterVersion,
     startTime,
     walFsync,
     backendCommit,
@@ -124,6 +129,12 @@ export function readMetricsPage(page: string, atMs: number): MetricsReading | un
   return {
     atMs,
     memberId: parseHexId(byName.get(serverId)?.[0]?.labels.get('server_id')),
+    clusterVersion: toMinorVersion(
+      byName
+        .get(clusterVersion)
+        ?.findLast(({ value }) => value === 1)
+        ?.labels.get('cluster_version') ?? '',
+    ),
     startedAtMs: startedAt === undefined ? undefined : startedAt * 1000,
     walFsync: readHistogram(byName.get(walFsync)),
     backendCommit: readHistogram(byName.get(backendCommit)),

@@ -23,6 +23,9 @@ export const isExpired = (certificate: X509Certificate, nowMs: number): boolean 
 export const findCommonName = (certificate: X509Certificate | undefined): string | undefined =>
   /^CN=(.+)$/mu.exec(certificate?.subject ?? '')?.[1]?.replaceAll(/\\(.)/gu, '$1');
 
+/** `CN=etcd-ca,O=example`: the parts in the order of the certificate. */
+export const formatIssuer = ({ issuer = '' }: X509Certificate): string => issuer.replaceAll('\n', ',');
+
 /** The DNS names and addresses among a certificate's SANs. */
 export const listAlternativeNames = (certificate: X509Certificate | undefined): readonly string[] =>
   [...(certificate?.subjectAltName ?? '').matchAll(/(?:^|, )(?:DNS|IP Address):([\w.:*-]+)/gu)].map(

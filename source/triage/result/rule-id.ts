@@ -13,6 +13,7 @@ type OfEtcd =
   | 'clock'
   | 'crash-loop'
   | 'data'
+  | 'differences'
   | 'disk-space'
   | 'disk-speed'
   | 'endpoints'

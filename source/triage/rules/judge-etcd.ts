@@ -14,6 +14,7 @@ import { placeAdvice } from './advice.js';
 import { backupsRule } from './backups/backups.js';
 import { backupStoreRule } from './backups/stores/judge-stores.js';
 import { certificatesRule } from './cluster/certificates.js';
+import { differencesRule } from './cluster/differences.js';
 import { leaderStabilityRule } from './cluster/leader.js';
 import { endpointsRule, memberErrorsRule } from './cluster/members.js';
 import { metricsRule } from './cluster/metrics.js';
@@ -84,6 +85,7 @@ const risks = [
   memberErrorsRule,
   learnerRule,
   versionsRule,
+  differencesRule,
   backupsRule,
   backupStoreRule,
   fragmentationRule,

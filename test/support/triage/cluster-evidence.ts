@@ -84,6 +84,14 @@ export function withStatus(ordinal: number, change: Partial<MemberStatus>): Memb
   return memberOf(ordinal, { status: { known: true, value: statusOf(ordinal, change) } });
 }
 
+/** A member whose client certificate comes from this CA. */
+export function withIssuer(ordinal: number, issuer: string, issuerKey?: string): MemberEvidence {
+  const dates = { validFromMs: probedAtMs - dayMs, validToMs: probedAtMs + 265 * dayMs };
+  return memberOf(ordinal, {
+    certificate: observed({ subject: `CN=m${ordinal}`, ...dates, issuer, issuerKey }),
+  });
+}
+
 export function silentMember(ordinal: number, reason: ProbeFailureReason = 'unreachable'): MemberEvidence {
   const message = `https://10.0.0.24${ordinal}:2379 refused the connection`;
   return memberOf(ordinal, { status: { known: false, why: { reason, message } }, route: 'none' });

@@ -33,6 +33,7 @@ import {
   silentMember,
   stallOf,
   unstartedMember,
+  withIssuer,
   withMetrics,
   withStatus,
 } from './cluster-evidence.js';
@@ -367,7 +368,21 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
   memory: [withLittleMemory()],
   'member-errors': [clusterOf([memberOf(1), memberOf(2), withStatus(3, { errors: ['etcdserver: …'] })])],
   learner: [withLearner(31_204_118), withLearner(20_000_000), onlyLearner()],
+  differences: [
+    withVersions('3.6.16', '3.6.16', '3.6.12'),
+    clusterOf([
+      memberOf(1),
+      memberOf(2),
+      withStatus(3, { quota: { kind: 'reported', bytes: 8 * 1024 ** 3 } }),
+    ]),
+    clusterOf([memberOf(1), memberOf(2), memberOf(3, { clientUrls: ['http://10.0.0.243:2379'] })]),
+    clusterOf([withIssuer(1, 'CN=new-ca'), withIssuer(2, 'CN=old-ca'), withIssuer(3, 'CN=old-ca')]),
+  ],
   versions: [
+    withLocal({
+      ...withVersions('3.5.21', '3.5.21', '3.5.21'),
+      host: { ...hostOf(), storedDowngradeTo: '3.4.0' },
+    }),
     withVersions('3.6.16', '3.7.4', '3.7.4'),
     withVersions('3.5.25', '3.6.16', '3.6.16'),
     withVersions('3.5.32', '3.7.4', '3.7.4'),

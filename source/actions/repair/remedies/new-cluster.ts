@@ -15,6 +15,7 @@ import {
   removalCommand,
 } from '../../../triage/advise.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import { findNewerEntryCrash } from '../../../triage/evidence/cluster/newer-entry.js';
 import {
   findLoginRefusal,
   hasQuorum,
@@ -31,7 +32,11 @@ import {
   isListComplete,
 } from '../../../triage/evidence/host/down-member.js';
 import { findLocal, findMemberOnHost, findServingOnHost } from '../../../triage/evidence/host/own-member.js';
-import { isLoopbackSetting, listBrokenPaths, listBrokenVoterPaths } from '../../../triage/evidence/peers/broken-paths.js';
+import {
+  isLoopbackSetting,
+  listBrokenPaths,
+  listBrokenVoterPaths,
+} from '../../../triage/evidence/peers/broken-paths.js';
 import { needsReplacementData } from '../../../triage/evidence/start/cause.js';
 import { awaitsFirstStart, describeDataElsewhere } from '../../../triage/evidence/start/start-doubt.js';
 import { readJournal } from '../journal.js';
@@ -62,7 +67,11 @@ export const findNewClusterRemedy: FindRemedy = (finding, context) => {
   if (choices.isNewCluster || choices.backup !== undefined) {
     return fault ?? refuseSecondCluster(context) ?? planNewCluster(context, etcd);
   }
-  const isHidden = listBrokenVoterPaths(evidence).length > 0 || listBrokenPaths(evidence).some(isLoopbackSetting) || hasCompetingCluster(evidence);
+  const isHidden =
+    listBrokenVoterPaths(evidence).length > 0 ||
+    listBrokenPaths(evidence).some(isLoopbackSetting) ||
+    findNewerEntryCrash(evidence) !== undefined ||
+    hasCompetingCluster(evidence);
   return finding === undefined || fault !== undefined || isHidden ? undefined : offerDataChoices(evidence);
 };
 

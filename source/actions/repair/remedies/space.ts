@@ -2,16 +2,22 @@ import { join } from 'node:path';
 import { capitalize } from '../../../base/text/sentence.js';
 import { findValue } from '../../../host/probe-result.js';
 import { leaseBytes } from '../../../keyspace/leases/pile.js';
-import { message, setting } from '../../../messages/message.js';
+import { editProse, message, setting } from '../../../messages/message.js';
 import { placeSettings } from '../../../messages/render.js';
 import { onExamined } from '../../../messages/typed-command.js';
-import { revokeUnusedAdvice } from '../../../triage/advise.js';
+import { describeSmallerQuota, revokeUnusedAdvice } from '../../../triage/advise.js';
+import { nameSnapshot } from '../../../triage/evidence/cluster/default-arguments.js';
 import { findRespondingMembers } from '../../../triage/evidence/cluster/responding-members.js';
-import { measureKnownUse } from '../../../triage/evidence/cluster/storage.js';
+import {
+  findSmallerQuota,
+  measureKnownUse,
+  type SmallerQuota,
+} from '../../../triage/evidence/cluster/storage.js';
 import { findLocal } from '../../../triage/evidence/host/own-member.js';
 import { describeFillingLeases } from '../../../triage/evidence/writes/lease-space.js';
+import { type Finding, listSteps } from '../../../triage/result/finding.js';
 import { hasChoice } from '../choices.js';
-import type { FindRemedy, Remedy, RemedyContext } from '../remedy.js';
+import type { FindRemedy, Refusal, Remedy, RemedyContext } from '../remedy.js';
 
 export const findSpaceRemedy: FindRemedy = (finding, context) => {
   if (hasChoice(context.choices)) {
@@ -22,6 +28,10 @@ export const findSpaceRemedy: FindRemedy = (finding, context) => {
   const afterwards = [...(leases === undefined ? [] : [revoke]), ...adviseCompaction(context)];
   switch (finding?.code) {
     case 'nospace-alarm': {
+      const smaller = findSmallerQuota(context.etcd);
+      if (smaller !== undefined) {
+        return refuseToDropHistory(finding, context, smaller);
+      }
       if (leases !== undefined && areLeasesOverQuota(context)) {
         const again = { text: 'Then free the space', commands: [onExamined('repair')] };
         return { reason: `leases alone fill the quota: ${leases}`, options: [revoke, again] };
@@ -38,6 +48,23 @@ export const findSpaceRemedy: FindRemedy = (finding, context) => {
       return undefined;
   }
 };
+
+/** `reclaim` drops the history, which a quota that the other members have already would spare. */
+function refuseToDropHistory({ next }: Finding, { etcd }: RemedyContext, smaller: SmallerQuota): Refusal {
+  // The last step of the finding disarms the alarm.
+  const raise = listSteps(next).slice(0, -1);
+  return {
+    reason: `${describeSmallerQuota(smaller)}, and repair changes no quota`,
+    options: [
+      ...raise.map((step) => ({ text: editProse(step, 0, capitalize), commands: [] })),
+      { text: 'Then disarm the alarm', commands: [onExamined('disarm', 'NOSPACE')] },
+      {
+        text: 'Or, if no member may restart now, drop the history',
+        commands: [onExamined('reclaim', '--snapshot', nameSnapshot(etcd))],
+      },
+    ],
+  };
+}
 
 /** True if not even a defragmentation can end the alarm. */
 function areLeasesOverQuota({ etcd }: RemedyContext): boolean {

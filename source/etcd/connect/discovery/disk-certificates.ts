@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { selectInUse } from '../../../host/credentials/bundle.js';
-import { validityOf } from '../../../host/credentials/certificates.js';
+import { formatIssuer, validityOf } from '../../../host/credentials/certificates.js';
 import type { Validity } from '../../../host/credentials/validity.js';
 import { dropIfUnread } from '../../../host/failed-reads.js';
 import type { HostFiles } from '../../../host/host-files.js';
@@ -37,6 +37,7 @@ export interface DiskCertificate extends Validity {
   /** True for a file that no configuration names, and for a retired CA in a bundle. */
   readonly isUnused?: boolean;
   readonly subject: string;
+  readonly issuer?: string;
 }
 
 /**
@@ -85,6 +86,7 @@ export async function readDiskCertificates(candidate: Candidate, host: HostFiles
       ...(isExternalAuthority && { isExternalAuthority }),
       ...(!inUse.includes(certificate) && { isUnused: true }),
       subject: certificate.subject,
+      issuer: formatIssuer(certificate),
       ...validityOf(certificate),
     }));
   });

@@ -5,12 +5,13 @@ import { calendarDay, formatAge } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { findFailure } from '../../../host/probe-result.js';
+import { findFailure, findValue } from '../../../host/probe-result.js';
 import type {
   CertificateEvidence,
   ClusterEvidence,
   MemberEvidence,
 } from '../../../triage/evidence/cluster/evidence.js';
+import { describeIssuers } from '../../../triage/evidence/cluster/member-settings.js';
 import { memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
 import type { HostEvidence } from '../../../triage/evidence/kubernetes/evidence.js';
 
@@ -22,13 +23,19 @@ interface Section {
   readonly lines: readonly { readonly name: string; readonly dates?: Dates | undefined }[];
 }
 
-function describeMember(member: MemberEvidence): Section['lines'][number] {
-  const { certificate } = member;
-  const dates = certificate.known ? certificate.value : undefined;
-  const text = certificate.known
-    ? safeText(dates?.subject ?? 'no TLS')
-    : `unknown: ${findFailure(certificate)}`;
-  return { name: `${memberLabel(member)}  ${text}`, dates };
+const describeIssuer = (issuer: string | undefined): string =>
+  issuer ? `  issuer: ${safeText(issuer)}` : '';
+
+function listServed(members: readonly MemberEvidence[]): Section['lines'] {
+  const issuers = describeIssuers(members.map(({ certificate }) => findValue(certificate)));
+  return members.map((member, index) => {
+    const { certificate } = member;
+    const dates = findValue(certificate);
+    const text = certificate.known
+      ? safeText(dates?.subject ?? 'no TLS')
+      : `unknown: ${findFailure(certificate)}`;
+    return { name: `${memberLabel(member)}  ${text}${describeIssuer(issuers[index])}`, dates };
+  });
 }
 
 const listFiles = (
@@ -36,7 +43,10 @@ const listFiles = (
 ): Section['lines'] =>
   files
     .toSorted((one, other) => one.validToMs - other.validToMs)
-    .map((dates) => ({ name: `${safeText(dates.path)}${dates.isUnused ? ' (not in use)' : ''}`, dates }));
+    .map((dates) => ({
+      name: `${safeText(dates.path)}${dates.isUnused ? ' (not in use)' : ''}${describeIssuer(dates.issuer)}`,
+      dates,
+    }));
 
 /** @param host is `checking` until the first check of Kubernetes has ended */
 export function listCertificates(
@@ -48,7 +58,7 @@ export function listCertificates(
   // Both probes read the API server's certificate for etcd.
   const files = own?.certificates.filter(({ path }) => !certificates.some((each) => each.path === path));
   return [
-    { title: 'Served by the members of etcd', lines: (etcd?.members ?? []).map(describeMember) },
+    { title: 'Served by the members of etcd', lines: listServed(etcd?.members ?? []) },
     {
       title: 'etcd on this host',
       lines: [

@@ -16,6 +16,13 @@ import type {
   MemberStatus,
 } from '../../../triage/evidence/cluster/evidence.js';
 import { chooseFigures } from '../../../triage/evidence/cluster/measured-members.js';
+import {
+  type Difference,
+  findSettingValue,
+  findVersion,
+  listDifferences,
+  type SettingId,
+} from '../../../triage/evidence/cluster/member-settings.js';
 import { raftLag, raftLagWarning } from '../../../triage/evidence/cluster/raft-lag.js';
 import {
   findRespondingLeader,
@@ -67,7 +74,7 @@ const columnsByWorth: readonly MemberColumn[] = [
   createStatusColumn('DB (IN USE)', 15, sizeText),
   { heading: 'LAG', width: 4, align: 'right', cell: (_, status, evidence) => lagCell(status, evidence) },
   { heading: 'QUOTA', width: 5, align: 'right', cell: quotaCell },
-  { ...createStatusColumn('VERSION', 7, ({ version }) => version), align: 'left', marksChange: true },
+  { heading: 'VERSION', width: 7, align: 'left', marksChange: true, cell: versionCell },
   createStatusColumn('LATENCY', 7, ({ latencyMs }) => duration(latencyMs)),
   createTimingColumn('FSYNC', 6, ({ walFsync }) => [walFsync]),
   createTimingColumn('COMMIT', 6, ({ backendCommit }) => [backendCommit]),
@@ -77,12 +84,22 @@ const columnsByWorth: readonly MemberColumn[] = [
   createStatusColumn('APPLIED', 13, ({ appliedIndex }) => formatNumber(appliedIndex)),
 ];
 
+/** These settings get a column only while the members differ in them. The version always has one. */
+const settingHeadings: Readonly<Partial<Record<SettingId, string>>> = {
+  quota: 'QUOTA SIZE',
+  'client-scheme': 'CLIENTS',
+  'peer-scheme': 'PEERS',
+  'client-issuer': 'CLIENT CA',
+  'peer-issuer': 'PEER CA',
+};
+
 /** The order from left to right. */
 const shownOrder = [
   'ROLE',
   'VERSION',
   'DB (IN USE)',
   'QUOTA',
+  ...Object.values(settingHeadings),
   'LAG',
   'LATENCY',
   'FSYNC',
@@ -95,6 +112,7 @@ const shownOrder = [
 
 const columnGap = 2;
 const nameWidthMax = 24;
+const settingWidthMax = 26;
 
 export function memberCells({ evidence, before, findings, own }: MembersStyle, width: number): MemberCells {
   const labels = evidence.members.map((member) => `● ${memberLabel(member)}`);
@@ -134,7 +152,9 @@ function cellOf(column: MemberColumn, member: MemberEvidence, evidence: ClusterE
 function columnsFor(room: number, evidence: ClusterEvidence): readonly MemberColumn[] {
   const fitting: MemberColumn[] = [];
   let left = room;
-  for (const column of columnsByWorth.filter((each) => hasFigures(each, evidence))) {
+  const usual = columnsByWorth.filter((each) => hasFigures(each, evidence));
+  // A difference matters more than any figure, and less than the role.
+  for (const column of usual.toSpliced(1, 0, ...listDifferences(evidence).flatMap(createSettingColumn))) {
     left -= column.width + columnGap;
     if (left < 0) {
       break;
@@ -142,6 +162,24 @@ function columnsFor(room: number, evidence: ClusterEvidence): readonly MemberCol
     fitting.push(column);
   }
   return fitting.toSorted((a, b) => shownOrder.indexOf(a.heading) - shownOrder.indexOf(b.heading));
+}
+
+function createSettingColumn(difference: Difference): readonly MemberColumn[] {
+  const heading = settingHeadings[difference.setting];
+  if (heading === undefined) {
+    return [];
+  }
+  const values = difference.groups.map(({ value }) => value);
+  const cell = (member: MemberEvidence): Span => {
+    const value = findSettingValue(difference, member);
+    return value === undefined ? nothing : span(value, value === values.at(-1) ? 'plain' : 'accent');
+  };
+  return [{ heading, width: columnWidth(values, heading.length, settingWidthMax), align: 'left', cell }];
+}
+
+function versionCell(member: MemberEvidence, _: MemberStatus | undefined, evidence: ClusterEvidence): Span {
+  const version = findVersion(evidence, member);
+  return version === undefined ? nothing : span(version);
 }
 
 function createStatusColumn(

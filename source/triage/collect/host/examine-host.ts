@@ -11,7 +11,7 @@ import { readClock } from '../../../host/clock/read-clock.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { findSecondWal } from '../../../host/member-data/second-wal.js';
 import { observe, observeOrDefault } from '../../../host/observe.js';
-import { buildProbeFailure } from '../../../host/probe-result.js';
+import { buildProbeFailure, findValue } from '../../../host/probe-result.js';
 import { readLoadedState } from '../../../host/systemd/loaded-state.js';
 import type { ClusterEvidence, HostEvidence, LocalInstallation } from '../../evidence/cluster/evidence.js';
 import { isRunning, isUnstarted } from '../../evidence/cluster/responding-members.js';
@@ -138,7 +138,7 @@ async function examineMember(
             silentIds,
           )
         : undefined,
-    indexAheadOfLog: await findIndexAheadOfLog(host, evidence),
+    ...(await examineRunningDatabase(host, evidence)),
     membersBeforeRescue: kept?.members,
     revisionBeforeRescue: kept?.revision,
     awaitedMembers: isRescued
@@ -200,18 +200,29 @@ function listLeftOverCandidates(evidence: ClusterEvidence): readonly bigint[] {
 }
 
 /**
- * Returns the applied index of the database if this host's member leads, and its WAL ends before that index. A
- * follower's database is ahead of its WAL while it catches up, but a leader's never is.
+ * Reads what the status of a running member does not show. A follower's database is ahead of its WAL while it catches
+ * up, but a leader's never is. etcd 3.5 stores a downgrade, and does not report it.
  */
-async function findIndexAheadOfLog(host: HostFiles, evidence: ClusterEvidence): Promise<number | undefined> {
-  const status = findMemberOnHost(evidence)?.status;
+async function examineRunningDatabase(
+  host: HostFiles,
+  evidence: ClusterEvidence,
+): Promise<Pick<LocalInstallation, 'indexAheadOfLog' | 'storedDowngradeTo'>> {
+  const status = findValue(findMemberOnHost(evidence)?.status);
   const directory = findLocal(evidence)?.etcd?.dataDirectory;
-  if (status?.known !== true || status.value.leader !== status.value.memberId || directory === undefined) {
-    return undefined;
+  if (status === undefined || directory === undefined) {
+    return {};
   }
-  const { readAppliedIndex } = await import('../membership/applied-index.js');
-  const index = (await readAppliedIndex(host, directory)) ?? 0;
-  return index > status.value.raftIndex ? index : undefined;
+  const isLeader = status.leader === status.memberId;
+  const hidesDowngrade = parseVersion(status.version)?.minor === 5;
+  if (!isLeader && !hidesDowngrade) {
+    return {};
+  }
+  const { readRunningDatabase } = await import('../membership/running-database.js');
+  const { index = 0, downgradeTo } = (await readRunningDatabase(host, directory)) ?? {};
+  return {
+    indexAheadOfLog: isLeader && index > status.raftIndex ? index : undefined,
+    storedDowngradeTo: hidesDowngrade ? downgradeTo : undefined,
+  };
 }
 
 async function examineData(

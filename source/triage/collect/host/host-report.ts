@@ -130,6 +130,7 @@ const mayChangeSoon = (local: LocalInstallation): boolean =>
   (findValue(local.absentMounts) ?? []).length > 0 ||
   local.hungDisk !== undefined ||
   findValue(local.leftOver) !== undefined ||
+  local.storedDowngradeTo !== undefined ||
   local.indexAheadOfLog !== undefined;
 
 async function examineHost(evidence: ClusterEvidence, report: HostReport) {

@@ -1,6 +1,10 @@
 /** Asks the listed URLs of the members, and looks further where one accepts no connection. */
 
+import type { PeerCertificate } from 'node:tls';
+import { listCertificates } from '../../../../node-core/shared/trust/parse-certificates.js';
 import { minuteMs } from '../../../base/text/quantities.js';
+import { readPeerVersions } from '../../../etcd/client/peer-port.js';
+import { toServedCertificate } from '../../../etcd/client/served-certificate.js';
 import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import { listConfigured } from '../../../etcd/connect/members/merge-members.js';
@@ -9,7 +13,7 @@ import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { isUnconnected } from '../../evidence/peers/answers.js';
-import type { OwnRow, PeerAnswer, PeerRow, PeerTable } from '../../evidence/peers/evidence.js';
+import type { OwnRow, PeerAnswer, PeerRow, PeerSettings, PeerTable } from '../../evidence/peers/evidence.js';
 import type { Member } from '../configuration/member.js';
 import { askPeer, type PeerQuestion } from './ask-peer.js';
 import { findHostSign, sshPort } from './host-signs.js';
@@ -59,6 +63,7 @@ export async function askMember(
     return { peer, row: { ...common, url: before.url, answer: before.answer, askedAtMs: before.askedAtMs } };
   }
   const asked = await askBestUrl(
+    member,
     places.map(({ url }) => url),
     question,
   );
@@ -78,13 +83,35 @@ export async function askMember(
 }
 
 async function askBestUrl(
+  { status }: MemberEvidence,
   urls: readonly string[],
   question: PeerQuestion,
-): Promise<Pick<PeerRow, 'url' | 'answer'>> {
+): Promise<AskedUrl> {
   const rank = (answer: PeerAnswer): number =>
     Number(answer.kind !== 'member') + Number(isUnconnected(answer));
-  const all = await Promise.all(urls.map(async (url) => ({ url, answer: await askPeer(url, question) })));
-  return all.reduce((best, each) => (rank(each.answer) < rank(best.answer) ? each : best));
+  const all = await Promise.all(urls.map((url) => askUrl(url, question)));
+  const best = all.reduce((one, other) => (rank(other.answer) < rank(one.answer) ? other : one));
+  return best.answer.kind === 'member' && !status.known
+    ? { ...best, versions: await readPeerVersions(best.url, question) }
+    : best;
+}
+
+type AskedUrl = Pick<PeerRow, 'url' | 'answer' | keyof PeerSettings>;
+
+async function askUrl(url: string, question: PeerQuestion): Promise<AskedUrl> {
+  let shown: PeerCertificate | undefined;
+  const onCertificate = (certificate: PeerCertificate): void => {
+    shown = certificate;
+  };
+  const answer = await askPeer(url, { ...question, tls: { ...question.tls, onCertificate } });
+  return { url, answer, ...(shown?.raw !== undefined && { certificate: toServedCertificate(shown) }) };
+}
+
+/** etcd serves the present content of its certificate file, so the own port needs no handshake. */
+function readOwnCertificate({ setup, question }: Survey, url: string): PeerSettings {
+  const isServed = url.startsWith('https:') && !setup.settings.get('peer-client-cert-file');
+  const [leaf] = isServed && question.tls.cert !== undefined ? listCertificates(question.tls.cert) : [];
+  return leaf === undefined ? {} : { certificate: toServedCertificate(leaf.toLegacyObject()) };
 }
 
 export async function askOwnMember(
@@ -94,14 +121,14 @@ export async function askOwnMember(
   live: LiveConnections | undefined,
 ): Promise<OwnRow> {
   if (live?.callers.length) {
-    return { url: place.url, isCalled: true };
+    return { url: place.url, isCalled: true, ...readOwnCertificate(survey, place.url) };
   }
   const { evidence, setup, question, peers } = survey;
   const urls = own.peerUrls.filter(parseEndpointUrl);
   if (urls.length === 0 || peers.every(({ member }) => member.name === '')) {
     return { url: place.url };
   }
-  const asked = await askBestUrl(urls, question);
+  const asked = await askBestUrl(own, urls, question);
   if (!isUnconnected(asked.answer)) {
     return asked;
   }

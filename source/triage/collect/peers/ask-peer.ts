@@ -29,6 +29,7 @@ export async function askPeer(url: string, question: PeerQuestion): Promise<Peer
   let shown: PeerCertificate | undefined;
   const onCertificate = (certificate: PeerCertificate): void => {
     shown = certificate;
+    question.tls.onCertificate?.(certificate);
   };
   const answer = await requestAnswer(url, { ...question, tls: { ...question.tls, onCertificate } });
   if (shown?.raw === undefined || !url.startsWith('https:')) {

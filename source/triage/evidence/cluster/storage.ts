@@ -1,7 +1,7 @@
 /** Questions about the members' databases: their quota, their free pages and their alarms. */
 
 import { defaultQuotaBytes } from '../../../etcd/distributions/installation.js';
-import type { AlarmEvidence, ClusterEvidence, MemberStatus } from './evidence.js';
+import type { AlarmEvidence, ClusterEvidence, MemberEvidence, MemberStatus } from './evidence.js';
 import { findRespondingMembers, type RespondingMember } from './responding-members.js';
 
 export const quotaWarning = 0.8;
@@ -42,6 +42,39 @@ export function measureQuotaUse({ status }: RespondingMember): QuotaUse | undefi
 export function measureKnownUse(responding: RespondingMember): QuotaUse | undefined {
   const use = measureQuotaUse(responding);
   return use?.assumed === false ? use : undefined;
+}
+
+/** The quota in bytes, if the member itself or its own files state it. */
+export function findOwnQuota({ quota }: MemberStatus): number | 'none' | undefined {
+  if (quota.kind === 'none') {
+    return 'none';
+  }
+  return quota.kind === 'reported' || (quota.kind === 'configured' && quota.isOwn) ? quota.bytes : undefined;
+}
+
+/** Members whose quota is smaller than `bytes`, the quota of `model`. */
+export interface SmallerQuota {
+  readonly members: readonly MemberEvidence[];
+  readonly model: readonly MemberEvidence[];
+  readonly bytes: number;
+}
+
+/**
+ * Each member checks its own quota, and the alarm of any member stops all writes. Undefined if the quotas are about
+ * equal, or if the largest quota has too little room as well.
+ */
+export function findSmallerQuota(evidence: ClusterEvidence): SmallerQuota | undefined {
+  const quotas = findRespondingMembers(evidence).flatMap(({ member, status }) => {
+    const bytes = findOwnQuota(status);
+    return typeof bytes === 'number' ? [{ member, bytes, dbSize: status.dbSize }] : [];
+  });
+  const bytes = Math.max(0, ...quotas.map((each) => each.bytes));
+  const smaller = quotas.filter((each) => each.bytes < bytes * quotaWarning);
+  if (smaller.length === 0 || quotas.some(({ dbSize }) => dbSize >= bytes * fullRatio)) {
+    return undefined;
+  }
+  const model = quotas.filter((each) => each.bytes === bytes).map(({ member }) => member);
+  return { members: smaller.map(({ member }) => member), model, bytes };
 }
 
 /** Free pages at the end can make a full file a little larger than its quota. */

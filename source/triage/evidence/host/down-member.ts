@@ -80,11 +80,9 @@ export const isRemoved = (down: DownMember | undefined): boolean =>
 export const isDamaged = (down: DownMember | undefined): boolean =>
   down?.causes.some(({ concerns }) => concerns === 'data') === true;
 
-/**
- * These faults show only in contact with the other members. `rejoin` finds the files intact, and so needs this flag.
- */
+/** These faults show only when etcd runs. `rejoin` finds the files intact, and so needs this flag. */
 export const listRejoinFlags = (down: DownMember | undefined): readonly string[] =>
-  down?.causes.some(({ id }) => id === 'lost-entries' || id === 'inconsistent-data')
+  down?.causes.some(({ id }) => ['lost-entries', 'inconsistent-data', 'downgrade-enabled'].includes(id))
     ? ['--allow-intact-data']
     : [];
 

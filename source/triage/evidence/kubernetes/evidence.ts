@@ -691,6 +691,7 @@ export interface HostCertificate extends Validity {
   /** The part of Kubernetes that stops when it is not valid, as the subject of a sentence. */
   readonly user: string;
   readonly isAuthority: boolean;
+  readonly issuer?: string;
   /** True for a self-signed CA of kubeadm whose key is on this host. */
   readonly canSignAgain?: boolean;
   /** True for a file that no configuration names, and for a retired CA in a bundle. */

@@ -1,5 +1,7 @@
 /** The table of peers: each member as this host sees it. */
 
+import type { ServedCertificate } from '../../../etcd/client/api.js';
+import type { PeerVersions } from '../../../etcd/client/peer-port.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import type { BlockingRule, InputFilter } from '../network/firewall.js';
 
@@ -68,7 +70,14 @@ export interface DialError {
   readonly proxy?: PeerProxy | undefined;
 }
 
-export interface PeerRow {
+/** The settings of a member that its peer port shows. */
+export interface PeerSettings {
+  readonly certificate?: ServedCertificate | undefined;
+  /** Only read if the member has returned no status. */
+  readonly versions?: PeerVersions | undefined;
+}
+
+export interface PeerRow extends PeerSettings {
   /** Undefined for an address that only this host's settings have. */
   readonly member: KnownMember | undefined;
   /** The URL that works best, because etcd tries each. */
@@ -91,7 +100,7 @@ export interface PeerRow {
 }
 
 /** The listed peer URL of this host's member. It is asked only while no peer is connected to it. */
-export interface OwnRow extends Pick<PeerRow, 'url' | 'movedTo'> {
+export interface OwnRow extends Pick<PeerRow, 'url' | 'movedTo'>, PeerSettings {
   readonly isCalled?: boolean;
   readonly answer?: PeerAnswer | undefined;
   /** Why it accepts no connection, if this host shows that. */

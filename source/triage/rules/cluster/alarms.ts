@@ -8,7 +8,13 @@ import {
   labelOf,
   type RespondingMember,
 } from '../../evidence/cluster/responding-members.js';
-import { alarmsOf, fullRatio, hasAlarm, measureKnownUse } from '../../evidence/cluster/storage.js';
+import {
+  alarmsOf,
+  findSmallerQuota,
+  fullRatio,
+  hasAlarm,
+  measureKnownUse,
+} from '../../evidence/cluster/storage.js';
 import type { Facts } from '../../evidence/facts.js';
 import { describeFillingLeases } from '../../evidence/writes/lease-space.js';
 import { wholeCluster } from '../../result/finding.js';
@@ -20,6 +26,7 @@ import {
   revokeUnusedAdvice,
   saveSnapshotCommand,
 } from '../steps/advised-commands.js';
+import { adviseEqualQuota, describeSmallerQuota } from '../steps/raise-quota.js';
 
 const codes = ['nospace-alarm', 'stale-nospace-alarm', 'corrupt-alarm', 'other-alarm'] as const;
 type Code = (typeof codes)[number];
@@ -113,6 +120,19 @@ function judgeNoSpace(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[
   const disarm = onExamined('disarm');
   if (!isFull) {
     return { ...common, title, next: 'there is enough space: disarm the alarm', commands: [disarm] };
+  }
+  const smaller = findSmallerQuota(evidence);
+  if (smaller !== undefined) {
+    return {
+      ...common,
+      title: `${describeSmallerQuota(smaller)}, and it is full: writes are refused`,
+      why: 'the smallest quota stops all writes. The data fits the larger quota, so nothing has to be deleted',
+      ...joinAdvice(
+        adviseMissingVoters(evidence),
+        adviseEqualQuota(evidence, smaller),
+        buildStep('disarm the alarm', disarm),
+      ),
+    };
   }
   const commands = freeSpaceCommands(evidence);
   const advice = joinAdvice(

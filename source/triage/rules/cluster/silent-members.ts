@@ -10,6 +10,7 @@ import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { mayRun, measureMargin } from '../../evidence/cluster/margin.js';
 import { findMembersInContact } from '../../evidence/cluster/measured-members.js';
+import { findDifference } from '../../evidence/cluster/member-settings.js';
 import {
   isLoginImpossible,
   isQuorumLost,
@@ -91,7 +92,10 @@ export function judgeSilentMembers(
     ...groupByState(hidden).map((group) => reportUnreachable(evidence, group)),
     ...(connected.length === blocked.length ? [] : [reportConnected(connected)]),
     ...groupByState(downLearners).map((group) => judgeDownLearners(evidence, group)),
-    ...untrusted.filter((member) => !hasBadDates(member, evidence.probedAtMs)).map(reportTlsFailure),
+    ...judgeUntrusted(
+      evidence,
+      untrusted.filter((member) => !hasBadDates(member, evidence.probedAtMs)),
+    ),
     // Without a quorum no member can be removed, and the finding about it leads to `recover`.
     ...unstarted
       .filter(({ isLearner }) => isLearner || !isQuorumLost(evidence))
@@ -206,13 +210,36 @@ export function hasBadDates({ certificate }: MemberEvidence, nowMs: number): boo
   return served !== undefined && findValidityState(served, nowMs) !== 'valid';
 }
 
-function reportTlsFailure(member: MemberEvidence): Verdict<Code> {
+/** On the way from http to TLS, the host of a member without TLS has no files for the members that have it. */
+function judgeUntrusted(
+  evidence: ClusterEvidence,
+  members: readonly MemberEvidence[],
+): readonly Verdict<Code>[] {
+  const unasked = members.filter(({ status }) => !status.known && status.why.lacksTlsFile === true);
+  const failures = members
+    .filter((member) => !unasked.includes(member))
+    .map((member) => reportTlsFailure(evidence, member));
+  const next =
+    'run triage again with the files of a client: --cacert, and also --cert and --key if the members require a client certificate';
+  return unasked.length === 0
+    ? failures
+    : [
+        ...failures,
+        reportUnknown(`${namesOf(unasked)}: status`, describeFailures(unasked), next, namesOf(unasked)),
+      ];
+}
+
+function reportTlsFailure(evidence: ClusterEvidence, member: MemberEvidence): Verdict<Code> {
   const name = memberLabel(member);
+  const issuers = findDifference(evidence, 'client-issuer');
+  const isNewIssuer = issuers?.groups.some(
+    ({ members }) => members.includes(member) && members.every(({ status }) => !status.known),
+  );
   return {
     severity: 'warning',
     subject: name,
     code: 'member-tls-failed',
-    title: `no TLS connection to ${name}`,
+    title: `no TLS connection to ${name}${isNewIssuer ? ': its certificate has another issuer' : ''}`,
     why: 'it may run and vote, but clients that verify certificates cannot use it',
     evidence: describeFailures([member]),
     next: message`compare its certificate and its ${setting('trusted-ca-file')} with the certificates and the CA of the other members`,

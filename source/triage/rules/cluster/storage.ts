@@ -11,6 +11,7 @@ import {
   type RespondingMember,
 } from '../../evidence/cluster/responding-members.js';
 import {
+  findSmallerQuota,
   fullRatio,
   measureKnownUse,
   measureQuotaUse,
@@ -19,9 +20,12 @@ import {
   reclaimableBytes,
 } from '../../evidence/cluster/storage.js';
 import { forecastFastFill, forecastFull, type Growth, roughTime } from '../../evidence/writes/forecast.js';
+import { listSteps } from '../../result/finding.js';
+import { isProblem } from '../../result/severity.js';
 import { buildSubject, defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { adviseMissingVoters, freeSpaceCommands } from '../steps/advised-commands.js';
 import { commandsOf } from '../steps/member-commands.js';
+import { adviseEqualQuota, describeSmallerQuota } from '../steps/raise-quota.js';
 
 const codes = ['quota-almost-full', 'quota-full-soon'] as const;
 type Code = (typeof codes)[number];
@@ -49,12 +53,36 @@ function judgeQuota(evidence: ClusterEvidence): readonly Verdict<Code>[] {
     .map((responding) => reportUnknownQuota(responding, memberLabel(responding.member), commands));
   const soonest = findSoonestFull(evidence, all);
   const isSoon = soonest !== undefined && soonest.growth.leftMs < soonMs;
-  const notable = [
+  const problems = [
     ...(filling.length === 0 ? [] : [judgeFilling(evidence, filling, commands, soonest)]),
     ...(filling.length === 0 && isSoon ? [reportSoonFull(evidence, soonest)] : []),
-    ...unknown,
   ];
+  const notable = [...problems.map((verdict) => blameSmallerQuota(evidence, verdict)), ...unknown];
   return notable.length > 0 ? notable : [summarizeQuota(all, soonest)];
+}
+
+/** True if a problem about the quota is reported. Its finding also names a smaller quota. */
+export function isQuotaReported(evidence: ClusterEvidence): boolean {
+  return (
+    hasNoSpaceAlarm(findRespondingMembers(evidence)) ||
+    judgeQuota(evidence).some(({ severity }) => isProblem(severity))
+  );
+}
+
+/** Replaces the advice to free space, if the data fits the quota that other members have already. */
+function blameSmallerQuota(evidence: ClusterEvidence, verdict: Verdict<Code>): Verdict<Code> {
+  const smaller = findSmallerQuota(evidence);
+  return smaller === undefined
+    ? verdict
+    : {
+        ...verdict,
+        title: `${verdict.title}: ${describeSmallerQuota(smaller)}`,
+        next: listSteps(
+          adviseEqualQuota(evidence, smaller),
+          verdict.code === 'quota-full-soon' ? verdict.next : '',
+        ),
+        commands: verdict.code === 'quota-full-soon' ? (verdict.commands ?? []) : [],
+      };
 }
 
 /** etcd's own alert rules warn this long before the quota is full. */

@@ -1,15 +1,19 @@
 import { parseVersion, type Version } from '../../../../node-core/shared/etcd-version.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { markRestart, message, type RestartMark } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import { type Defect, findDefects, findFixedVersion } from '../../evidence/cluster/defects.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { findClusterVersion, findDowngradeTarget } from '../../evidence/cluster/member-settings.js';
 import {
   findRespondingMembers,
   memberLabel,
   type RespondingMember,
 } from '../../evidence/cluster/responding-members.js';
+import { listFacts } from '../../evidence/facts.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { cancelOldDowngrade } from '../steps/advised-commands.js';
 
 /** The newest minor version of etcd 3 that gets no more fixes. */
 const endOfLifeMinor = 4;
@@ -36,6 +40,7 @@ interface Running extends RespondingMember {
 }
 
 const codes = [
+  'downgrade-blocks-restart',
   'downgrade-preparing',
   'downgrade-unfinished',
   'incompatible-versions',
@@ -63,14 +68,16 @@ function judgeVersions(evidence: ClusterEvidence): readonly Verdict<Code>[] {
     const said = safeText(unreadable.status.version) || 'nothing';
     return [reportUnknown(`${name}: version`, `it reports ${said}`, '', name)];
   }
-  const changes = judgeChange(running);
+  const changes = judgeChange(evidence, running).map((verdict) => addClusterVersion(evidence, verdict));
   return [...(changes.length > 0 ? changes : [judgeSame(running)]), ...judgeDefects(evidence, running)];
 }
 
 /** Reports an upgrade or a downgrade that is not finished. */
-function judgeChange(all: readonly Running[]): readonly Verdict<Code>[] {
-  const target = all.find(({ status }) => status.downgradeTo !== undefined)?.status.downgradeTo;
-  const goal = target === undefined ? undefined : parseVersion(target);
+function judgeChange(evidence: ClusterEvidence, all: readonly Running[]): readonly Verdict<Code>[] {
+  const goal = parseVersion(findDowngradeTarget(evidence) ?? '');
+  if (goal?.minor === 4) {
+    return [reportBlockedRestart()];
+  }
   if (goal !== undefined) {
     return all.some(({ version }) => version.minor > goal.minor) ? [judgeDowngrade(all, goal)] : [];
   }
@@ -79,6 +86,23 @@ function judgeChange(all: readonly Running[]): readonly Verdict<Code>[] {
   const newest = minors.at(-1) ?? 0;
   return oldest === newest ? [] : [judgeUpgrade(all, oldest, newest)];
 }
+
+function addClusterVersion(evidence: ClusterEvidence, verdict: Verdict<Code>): Verdict<Code> {
+  const version = findClusterVersion(evidence);
+  return version === undefined
+    ? verdict
+    : { ...verdict, evidence: listFacts(verdict.evidence, `the cluster version is ${version}`) };
+}
+
+/** etcd 3.5 accepts the request, but never lowers the cluster version (etcd: membership/downgrade.go). */
+const reportBlockedRestart = (): Verdict<Code> => ({
+  severity: 'warning',
+  code: 'downgrade-blocks-restart',
+  title: 'a downgrade to 3.4 is enabled: do not restart any member',
+  why: 'etcd 3.5 cannot perform that downgrade. A member that stops now starts neither with 3.5 nor with 3.4',
+  evidence: 'the database of this host has the downgrade',
+  ...cancelOldDowngrade,
+});
 
 function judgeDowngrade(all: readonly Running[], { major, minor }: Version): Verdict<Code> {
   const goal = `${major}.${minor}`;
@@ -109,8 +133,8 @@ function judgeDowngrade(all: readonly Running[], { major, minor }: Version): Ver
     why: `the cluster version is already ${goal}. Features of newer versions are off until the downgrade is finished or cancelled`,
     evidence: versionsText(all),
     next: isBegun
-      ? `replace etcd on ${names} with the last ${goal} release, one member at a time, and wait until each member is healthy again. To go back instead, start the newer version on every member, then cancel the downgrade`
-      : `replace etcd with the last ${goal} release, one member at a time, and wait until each member is healthy again. To stay with the newer version, cancel the downgrade`,
+      ? message`replace etcd on ${names} with the last ${goal} release, one member at a time, and wait until each member is healthy again. To go back instead, start the newer version on every member, then cancel the downgrade${markMembers(newer)}`
+      : message`replace etcd with the last ${goal} release, one member at a time, and wait until each member is healthy again. To stay with the newer version, cancel the downgrade${markMembers(newer)}`,
     commands: [cancel],
   };
 }
@@ -127,7 +151,7 @@ function judgeUpgrade(all: readonly Running[], oldest: number, newest: number): 
       code: 'incompatible-versions',
       title: `members run 3.${oldest} and 3.${newest}, which do not work together`,
       why: 'an upgrade that skips a minor version can stop the older members',
-      next: `roll the members that run 3.${newest} back to 3.${oldest + 1}, and upgrade one minor version at a time`,
+      next: message`roll the members that run 3.${newest} back to 3.${oldest + 1}, and upgrade one minor version at a time${markMembers(all.filter(({ version }) => version.minor === newest))}`,
     };
   }
   const first = patchBeforeUpgrade.get(oldest);
@@ -140,7 +164,7 @@ function judgeUpgrade(all: readonly Running[], oldest: number, newest: number): 
       why: first.why,
       next: [
         `upgrade no other member to 3.${newest} before ${namesOf(early)} ${early.length === 1 ? 'runs' : 'run'} 3.${oldest}.${first.patch} or later`,
-        'continue, one member at a time',
+        message`continue, one member at a time${markMembers(behind)}`,
       ],
     };
   }
@@ -149,12 +173,15 @@ function judgeUpgrade(all: readonly Running[], oldest: number, newest: number): 
     code: 'upgrade-unfinished',
     title: upgrade,
     why: 'until the upgrade is finished, the cluster version stays at the older version, and the cluster is harder to repair',
-    next: `upgrade ${namesOf(behind)} to 3.${newest}, one member at a time, and wait until each member is healthy again`,
+    next: message`upgrade ${namesOf(behind)} to 3.${newest}, one member at a time, and wait until each member is healthy again${markMembers(behind)}`,
   };
 }
 
 const namesOf = (all: readonly RespondingMember[]): string =>
   formatList(all.map(({ member }) => memberLabel(member)));
+
+const markMembers = (all: readonly RespondingMember[]): RestartMark =>
+  markRestart(all.map(({ member }) => memberLabel(member)));
 
 const versionsText = (all: readonly RespondingMember[]): string =>
   all.map(({ member, status }) => `${memberLabel(member)} ${safeText(status.version)}`).join(', ');
@@ -182,7 +209,7 @@ function judgeDefects({ members }: ClusterEvidence, all: readonly Running[]): re
       title: `${names} ${running.length === 1 ? 'runs' : 'run'} ${version}, ${fault}`,
       why: known.map(({ what }) => what).join('; '),
       evidence: `version ${version}, fixed in ${findFixedVersion(known)}`,
-      next: `upgrade to ${findPatchRelease(known)} or a later patch release, one member at a time${care}`,
+      next: message`upgrade to ${findPatchRelease(known)} or a later patch release, one member at a time${care}${markMembers(running)}`,
     };
   });
 }

@@ -12,7 +12,12 @@ import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
 import { findHostEtcd, findMemberOnHost, isManagedCluster } from '../../evidence/host/own-member.js';
 import { findPeerTable } from '../../evidence/peers/answers.js';
-import { type BrokenPath, isLoopbackSetting, listBrokenPaths, type PathFault } from '../../evidence/peers/broken-paths.js';
+import {
+  type BrokenPath,
+  isLoopbackSetting,
+  listBrokenPaths,
+  type PathFault,
+} from '../../evidence/peers/broken-paths.js';
 import type { DialError, MemberAccess, OwnRow } from '../../evidence/peers/evidence.js';
 import { joinAdvice } from '../advice.js';
 import { messageAdvice } from '../start/message-advice.js';

@@ -15,6 +15,7 @@ import { markRestart, message, type Text } from '../../../messages/message.js';
 import { onExamined, onThisHost } from '../../../messages/typed-command.js';
 import { isDefragmenting, waitForDefragmentation } from '../../evidence/cluster/defragmentation.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { findNewerEntryCrash } from '../../evidence/cluster/newer-entry.js';
 import {
   findRespondingMembers,
   findVoters,
@@ -63,6 +64,7 @@ import {
   describeFirstChecks,
   listSafeStartCommands,
 } from '../steps/member-commands.js';
+import { adviseUpgradeOfCrashed } from '../steps/upgrade-crashed.js';
 
 const directoryOf = ({ etcd }: DownMember): string => safeText(etcd.dataDirectory ?? '');
 
@@ -279,6 +281,10 @@ export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: Text)
   }
   if (isDefragmenting(evidence)) {
     return { next: joinSteps(waitForDefragmentation, forOthers) };
+  }
+  const crash = findNewerEntryCrash(evidence);
+  if (crash !== undefined) {
+    return { next: adviseUpgradeOfCrashed(crash) };
   }
   const found = findDownMember(evidence);
   if (found?.causes.some(isPending) === true) {

@@ -27,6 +27,8 @@ export const messageAdvice: Readonly<Record<CorrectableMessageId, Text>> = {
   'wrong-owner':
     'make the user of etcd the owner of the data directory, with mode 700. If the owner is right, check SELinux and the mount',
   'version-mismatch': message`start the version that wrote the data. To return to the older version, then run "${onExamined('downgrade', 'enable', 'VERSION')}", which shows the steps`,
+  'newer-entry':
+    'install the next minor version of etcd on this host, such as 3.5 after 3.4. The entry is in its WAL, so its present version crashes at each start. Other members with that version need the same upgrade',
   'cluster-version': 'start the minor version of etcd that the other members run',
   'v2-data': message`go back to etcd 3.5, with ${setting('enable-v2')}. "${onExamined('check', 'upgrade', '3.6')}" then shows how to remove the v2 data`,
   'leftover-learners': message`after an upgrade to 3.6: go back to 3.5.26 or later, which repairs the member list, then upgrade again. Otherwise raise ${setting('max-learners')}`,

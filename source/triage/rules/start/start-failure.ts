@@ -10,6 +10,7 @@ import { findValue } from '../../../host/probe-result.js';
 import { markRestart, message, type Text } from '../../../messages/message.js';
 import { hostCommand, isRepairCommand, onExamined, onThisHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { describeNewerMembers, findNewerEntryCrash } from '../../evidence/cluster/newer-entry.js';
 import { hasQuorum, listRequiredUnstartedVoters } from '../../evidence/cluster/quorum.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { chainFacts, type Facts, listFacts } from '../../evidence/facts.js';
@@ -56,7 +57,7 @@ import { addNote, buildStep, joinAdvice } from '../advice.js';
 import { hasBadDates } from '../cluster/silent-members.js';
 import { findMountFault } from '../disk/mount-fault.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
-import { suggestRecover } from '../steps/advised-commands.js';
+import { cancelOldDowngrade, suggestRecover } from '../steps/advised-commands.js';
 import {
   commandsOf,
   describeConditionalStart,
@@ -130,7 +131,7 @@ function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>
       link: findCauseLink(cause),
       title: `${cause.realName ?? name} ${describeFailure(down, cause)}: ${cause.title}`,
       why: index === 0 ? describeConsequence(evidence, down, start) : '',
-      evidence: cause.id === 'peer-scheme' ? addListedUrls(evidence, cause) : cause.evidence,
+      evidence: addClusterFacts(evidence, cause),
       next: steps.length === 0 ? 'see the next finding' : steps,
       commands,
     };
@@ -157,10 +158,15 @@ function judgeCutOff(evidence: ClusterEvidence, down: DownMember): Verdict<Cause
       };
 }
 
-/** Without a quorum, etcdctl cannot show the member list. */
-function addListedUrls(evidence: ClusterEvidence, cause: StartCause): Facts {
-  const urls = safeText(formatList(evidence.members.flatMap(({ peerUrls }) => peerUrls)));
-  return isListComplete(evidence) ? listFacts(`the member list has ${urls}`, cause.evidence) : cause.evidence;
+/** Without a quorum, etcdctl cannot show the member list or the versions. */
+function addClusterFacts(evidence: ClusterEvidence, cause: StartCause): Facts {
+  if (cause.id === 'peer-scheme' && isListComplete(evidence)) {
+    const urls = safeText(formatList(evidence.members.flatMap(({ peerUrls }) => peerUrls)));
+    return listFacts(`the member list has ${urls}`, cause.evidence);
+  }
+  return cause.id === 'newer-entry'
+    ? listFacts(describeNewerMembers(evidence), cause.evidence)
+    : cause.evidence;
 }
 
 const describeCause = (id: CauseId, subject: string) =>
@@ -342,6 +348,15 @@ function describeFailure({ isRunning }: DownMember, cause: StartCause): string {
   return isRunning || isFrozenOrBlocked(cause) ? 'does not serve' : 'does not start';
 }
 
+function describeClusterImpact(evidence: ClusterEvidence, down: DownMember): string {
+  if (isAlone(evidence, down)) {
+    return 'it is the only voting member, so the cluster is down';
+  }
+  return findNewerEntryCrash(evidence)?.isSeen === true
+    ? 'an upgrade loses nothing, so the cluster needs no recovery'
+    : describeImpact(evidence, down, hasQuorum(evidence));
+}
+
 function describeConsequence(
   evidence: ClusterEvidence,
   down: DownMember,
@@ -349,9 +364,7 @@ function describeConsequence(
 ): string {
   const { failures, restarts = 0 } = lastRun ?? {};
   const count = failures?.count ?? 0;
-  const impact = isAlone(evidence, down)
-    ? 'it is the only voting member, so the cluster is down'
-    : describeImpact(evidence, down, hasQuorum(evidence));
+  const impact = describeClusterImpact(evidence, down);
   // The kubelet keeps the logs of two runs, so its own count may be far higher.
   const total = restarts > count ? `, of ${formatCount(restarts, 'restart')} in all` : '';
   return count > 1 ? `the last ${count} starts have failed${total}; ${impact}` : impact;
@@ -386,7 +399,7 @@ function suggestRemedy(
     return firstStart;
   }
   if (down.causes.some(needsReplacementData) || (down.data === 'ahead' && !down.causes.some(isMisdirected))) {
-    return hasQuorum(evidence) ? suggestRejoin(evidence, down) : suggestRescue(evidence, down);
+    return suggestNewData(evidence, down);
   }
   if (waitsForKubelet(down) && findMemberToStop(evidence) === undefined) {
     return { next: `restart the kubelet, which starts ${nameOf(down)}` };
@@ -398,6 +411,17 @@ function suggestRemedy(
     return undefined;
   }
   return suggestStart(evidence, down);
+}
+
+function suggestNewData(evidence: ClusterEvidence, down: DownMember): Advice {
+  if (!hasQuorum(evidence)) {
+    return suggestRescue(evidence, down);
+  }
+  const rejoin = suggestRejoin(evidence, down);
+  // The member would get the downgrade again with the data of the others.
+  return down.causes.some(({ id }) => id === 'downgrade-enabled')
+    ? joinAdvice(cancelOldDowngrade, rejoin)
+    : rejoin;
 }
 
 const waitsForKubelet = ({ causes, isRunning, etcd }: DownMember): boolean =>

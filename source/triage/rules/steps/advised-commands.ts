@@ -92,3 +92,8 @@ export const explainDataGap = (name: string, dataGap: string): string =>
 
 export const reopenTunnel =
   'a tunnel or a port forward to the cluster may have ended: if you use one, open it again. A forward of kubectl ends with its pod, so choose a pod that is ready';
+
+export const cancelOldDowngrade: Advice = {
+  next: 'cancel the downgrade, unless you have done so. etcd 3.5 cancels it, although the request times out',
+  commands: [onExamined('downgrade', 'cancel')],
+};

@@ -4,7 +4,7 @@ import { filterAsync, listGroups } from '../../../../base/collections.js';
 import type { Installation } from '../../../../etcd/distributions/installation.js';
 import { controlPlaneOf, distributionOf } from '../../../../etcd/distributions/registry.js';
 import { selectInUse } from '../../../../host/credentials/bundle.js';
-import { findCommonName, validityOf } from '../../../../host/credentials/certificates.js';
+import { findCommonName, formatIssuer, validityOf } from '../../../../host/credentials/certificates.js';
 import { findCertificateDirectory } from '../../../../host/credentials/directory.js';
 import { listKubeadmCredentials } from '../../../../host/credentials/inventory.js';
 import { canSignAgain } from '../../../../host/credentials/keys.js';
@@ -81,6 +81,7 @@ export async function readHostCertificates(
       path,
       user: certificate.ca ? 'everything that this CA signed' : describeUser(path),
       isAuthority: certificate.ca,
+      issuer: formatIssuer(certificate),
       ...(areSignable[index] && { canSignAgain: true }),
       ...(isUnused && { isUnused }),
       ...(canIssueCertificates && !usual.includes(path) && { isCustom: true }),

@@ -122,6 +122,18 @@ const versionMessages = {
     title: 'its data was written by a newer version of etcd',
     concerns: 'configuration',
   },
+  'newer-entry': {
+    texts: ['panic: not implemented', 'not implemented apply'],
+    requires: ['same-settings'],
+    title: 'it crashes on a WAL entry of a newer etcd',
+    concerns: 'configuration',
+  },
+  'downgrade-enabled': {
+    texts: ['server version is not allowed to join when downgrade is enabled'],
+    requires: ['same-data'],
+    title: 'its data has a downgrade that etcd 3.5 cannot perform',
+    concerns: 'data',
+  },
   'cluster-version': {
     texts: ['incompatible with current running cluster'],
     requires: ['same-settings'],
