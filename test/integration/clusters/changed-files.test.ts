@@ -6,8 +6,10 @@ import { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { plainUrl } from '../../../source/etcd/connect/members/member-urls.js';
 import { machineHostFiles } from '../../../source/host/host-files.js';
+import { findValue } from '../../../source/host/probe-result.js';
 import { settingsFromArguments } from '../../../source/host/settings.js';
 import { findMisplacedData } from '../../../source/triage/collect/data-directories/misplaced-data.js';
+import { surveyData } from '../../../source/triage/collect/data-directories/newer-data.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
 
@@ -73,4 +75,26 @@ test('data inside the data directory counts only if the member has begun without
   assert.equal(await find(50, 'value'), undefined, 'the member runs on a copy');
   assert.equal(await find(100_000, undefined), undefined, 'the cluster has worked for long');
   assert.equal(await find(1, undefined, Date.now()), undefined, 'the operator has accepted the cluster');
+});
+
+test('the data of a stopped member is found although a start without it has left a newer database', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const etcd = await startEtcd({ version: '3.6' });
+  t.after(etcd.stop);
+  const dataDirectory = settingsFromArguments(await readArguments(etcd)).get('data-dir') ?? '';
+  await etcd.etcdctl('put', 'key', 'value');
+  await etcd.terminate();
+  await mkdir(`${dataDirectory}/etcd`);
+  await rename(`${dataDirectory}/member`, `${dataDirectory}/etcd/member`);
+  await etcd.restart();
+  await etcd.terminate();
+  const own = hostOf({ dataDirectory }).etcd;
+  assert.ok(own);
+  const survey = findValue(await surveyData(machineHostFiles('/'), own));
+  assert.deepEqual(
+    survey?.newer.map(({ path }) => path),
+    [`${dataDirectory}/etcd`],
+  );
 });

@@ -10,6 +10,7 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { isKeptData } from '../../../etcd/files/kept-data.js';
 import { chooseSide } from '../../../etcd/identity/choose-side.js';
+import { listNestedPlaces } from '../../../etcd/snapshots/nested-places.js';
 import {
   type DataDirectory,
   listPlacesAround,
@@ -65,10 +66,13 @@ async function compareData(host: HostFiles, etcd: HostEtcd, dataDirectory: strin
   ).filter(({ path, fileId }) => fileId !== own?.fileId && !isKeptData(path));
   const ofOthers =
     found.length === 0 ? [] : await Promise.all((await listOtherEtcdData(host, etcd)).map(read));
+  const nested = found.length === 0 ? [] : await listNestedPlaces(host, dataDirectory);
   const newer = new Map<string, NewerData>();
   for (const data of found.filter(({ fileId }) => !ofOthers.some((other) => other?.fileId === fileId))) {
     const { path, revision, writtenAtMs, fileId } = data;
-    const sign = await classifyDirectory(host, data, last);
+    // A start on the wrong directory leaves a database without keys, which is newer than the member's data.
+    const isMisplaced = nested.includes(path) && (own?.revision ?? 1) <= 1 && revision > 1;
+    const sign = (await classifyDirectory(host, data, last)) ?? (isMisplaced ? 'later-revision' : undefined);
     if (sign !== undefined && !newer.has(fileId)) {
       newer.set(fileId, { path, revision, writtenAtMs, sign });
     }

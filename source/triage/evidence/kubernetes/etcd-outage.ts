@@ -1,8 +1,9 @@
 import { cacheLast } from '../../../base/cache-last.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { isQuorumLost } from '../cluster/quorum.js';
-import { findRespondingMembers, isSilent } from '../cluster/responding-members.js';
+import { findRespondingMembers, isInconclusive, isSilent } from '../cluster/responding-members.js';
 import { hasAlarm } from '../cluster/storage.js';
+import { hasNewClientUrls } from '../configuration/unloaded-files.js';
 import { findClusterTime } from './cluster-time.js';
 import type { KubernetesEvidence } from './evidence.js';
 
@@ -11,7 +12,11 @@ type EtcdOutage =
 
 export const findEtcdOutage = cacheLast((etcd: ClusterEvidence): EtcdOutage | undefined => {
   if (findRespondingMembers(etcd).length === 0) {
-    return isSilent(etcd) ? { kind: 'silent' } : undefined;
+    // The connection comes from files that etcd has not loaded, so no member was asked at a URL that it serves.
+    const isUnasked =
+      hasNewClientUrls(etcd) &&
+      etcd.members.every(({ status }) => !status.known && isInconclusive(status.why));
+    return isSilent(etcd) && !isUnasked ? { kind: 'silent' } : undefined;
   }
   if (etcd.sqlStore === undefined && isQuorumLost(etcd)) {
     return { kind: 'no-quorum' };
