@@ -148,6 +148,8 @@ export async function examineNextStart(member: Member, isEdited: boolean): Promi
     checkValues,
     checkConflicts,
     checkSandbox,
+    // `examineSetup` checks the certificates of a member that serves.
+    ...(member.isServing ? [] : [checkCertificates]),
   ];
   const checks = startChecks.filter(
     ([, check]) => check === checkOwner || (isEdited && ofEdit.includes(check)),

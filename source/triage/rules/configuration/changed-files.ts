@@ -6,7 +6,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { findFailure } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
-import { namesOf } from '../../evidence/cluster/responding-members.js';
+import { isInconclusive, namesOf } from '../../evidence/cluster/responding-members.js';
 import type { ChangedFile, ChangedFiles, EditedSetting } from '../../evidence/configuration/changed-files.js';
 import {
   findChangedFiles,
@@ -43,8 +43,13 @@ function judgeChangedFiles(evidence: ClusterEvidence): readonly Verdict<Code>[] 
     return [];
   }
   const [name, changed] = [nameOf({ etcd, member }), findChangedFiles(evidence)];
-  // The findings about a failed start judge the files of a member that has no leader.
-  const obstacles = findLocal(evidence)?.start === undefined ? listRestartObstacles(evidence) : [];
+  // The findings about a failed start judge the files of a member that was asked, and does not serve.
+  const isUnasked =
+    member?.status.known === false &&
+    isInconclusive(member.status.why) &&
+    findDownMember(evidence) === undefined;
+  const obstacles =
+    findLocal(evidence)?.start === undefined || isUnasked ? listRestartObstacles(evidence) : [];
   const warnings = obstacles.map(
     ({ title, evidence: facts, ...advice }): Verdict<Code> => ({
       severity: 'warning',

@@ -9,7 +9,7 @@ import { markRestart, message, setting, type Text } from '../../../messages/mess
 import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
-import { findChangedFiles, findEdit } from '../../evidence/configuration/unloaded-files.js';
+import { findChangedFiles, findEdit, hasNewClientUrls } from '../../evidence/configuration/unloaded-files.js';
 import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import { findPeerRow } from '../../evidence/peers/answers.js';
 import { listBrokenPaths } from '../../evidence/peers/broken-paths.js';
@@ -103,6 +103,9 @@ function judgePeerUrls(evidence: ClusterEvidence): Obstacle | undefined {
   if (isServed || (atPorts.length === 0 && !isEdited)) {
     return undefined;
   }
+  // Without endpoints, the command would use the client URL of the edited files.
+  const isMoved =
+    hasNewClientUrls(evidence) && !own.clientUrls.some((each) => etcd?.clientUrls.includes(each));
   const url = etcd?.peerUrls.join() ?? '';
   const wanted = url === '' || url === own.peerUrls.join() ? 'PEER_URL' : url;
   return {
@@ -110,10 +113,10 @@ function judgePeerUrls(evidence: ClusterEvidence): Obstacle | undefined {
     why: 'the other members could not call it after a restart',
     evidence: `the files of this host listen on ${safeText(configured)}`,
     ...joinAdvice(
-      buildStep(
-        'update the member list. For https, the other members must run with the peer CA first',
-        onExamined('member', 'update', memberLabel(own), wanted),
-      ),
+      buildStep('update the member list. For https, the other members must run with the peer CA first', {
+        ...onExamined('member', 'update', memberLabel(own), wanted),
+        ...(isMoved && { endpoints: own.clientUrls }),
+      }),
       adviseRestart(evidence, 'then restart etcd at once'),
     ),
   };
