@@ -123,7 +123,7 @@ type CertificateFailure = Extract<
 >;
 
 const refusalAdvice = {
-  none: 'give one that its CA signed and that has not expired',
+  none: 'give one that its CA signed and that has not expired. etcd trusts a new CA only after a restart',
   leaf: 'it lacks the extended key usage clientAuth, so reissue it with that usage',
   ca: 'a CA in its chain lacks the extended key usage clientAuth, so reissue that CA with it',
 };

@@ -128,7 +128,7 @@ export async function readPeerRevision(url: string, options: PeerOptions): Promi
   return revision === undefined ? undefined : Number(revision);
 }
 
-export interface PeerVersions {
+interface PeerVersions {
   readonly server: string;
   /** Such as `3.5`. Undefined until the members have agreed on a version. */
   readonly cluster: string | undefined;

@@ -6,11 +6,8 @@ import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { findFailure, findValue } from '../../../host/probe-result.js';
-import type {
-  CertificateEvidence,
-  ClusterEvidence,
-  MemberEvidence,
-} from '../../../triage/evidence/cluster/evidence.js';
+import type { CertificateEvidence } from '../../../triage/evidence/cluster/certificate.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { describeIssuers } from '../../../triage/evidence/cluster/member-settings.js';
 import { memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
 import type { HostEvidence } from '../../../triage/evidence/kubernetes/evidence.js';

@@ -25,6 +25,7 @@ export function callOptions({ client, signal }: ProbePorts): CallOptions {
 const retryReasons: ReadonlySet<ProbeFailureReason> = new Set([
   'unreachable',
   'timeout',
+  'tls',
   'other-cluster',
   'no-leader',
   // A learner rejects most requests.

@@ -114,6 +114,21 @@ function readOwnCertificate({ setup, question }: Survey, url: string): PeerSetti
   return leaf === undefined ? {} : { certificate: toServedCertificate(leaf.toLegacyObject()) };
 }
 
+/** The peers keep their connections after `member update`, also if the new URL has a scheme that etcd does not serve. */
+async function findOtherScheme(
+  { setup, question }: Survey,
+  { peerUrls }: MemberEvidence,
+): Promise<Pick<OwnRow, 'answer'>> {
+  const listeners = setup.settings.get('listen-peer-urls') ?? 'http:';
+  const [url] = peerUrls;
+  if (url === undefined || peerUrls.some((each) => listeners.includes(`${each.split(':')[0]}:`))) {
+    return {};
+  }
+  // A proxy may stand in front of the port.
+  const answer = await askPeer(url, question);
+  return answer.kind === 'other-scheme' ? { answer } : {};
+}
+
 export async function askOwnMember(
   survey: Survey,
   own: MemberEvidence,
@@ -121,7 +136,8 @@ export async function askOwnMember(
   live: LiveConnections | undefined,
 ): Promise<OwnRow> {
   if (live?.callers.length) {
-    return { url: place.url, isCalled: true, ...readOwnCertificate(survey, place.url) };
+    const settings = readOwnCertificate(survey, place.url);
+    return { url: place.url, isCalled: true, ...settings, ...(await findOtherScheme(survey, own)) };
   }
   const { evidence, setup, question, peers } = survey;
   const urls = own.peerUrls.filter(parseEndpointUrl);

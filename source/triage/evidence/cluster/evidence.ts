@@ -1,5 +1,4 @@
 import type { FreeSpace } from '../../../base/files/free-space.js';
-import type { ServedCertificate } from '../../../etcd/client/api.js';
 import type { CertificateFiles } from '../../../etcd/connect/discovery/disk-certificates.js';
 import type { HostEtcd, HostSqlStore } from '../../../etcd/distributions/installation.js';
 import type { KnownMember, MemberSource } from '../../../etcd/distributions/known-members.js';
@@ -8,7 +7,6 @@ import type { LoadSample } from '../../../etcd/metrics/load-history.js';
 import type { MemberMetrics } from '../../../etcd/metrics/member-metrics.js';
 import type { OlderData } from '../../../etcd/snapshots/older-data.js';
 import type { ClockEvidence } from '../../../host/clock/judge-clock.js';
-import type { Validity } from '../../../host/credentials/validity.js';
 import type { OldWal } from '../../../host/member-data/old-wal.js';
 import type { StoredCluster } from '../../../host/member-data/stored-cluster.js';
 import type { PlannedMount } from '../../../host/mount-tables.js';
@@ -25,6 +23,7 @@ import type { PeerTable } from '../peers/evidence.js';
 import type { SplitEvidence } from '../split-brain/evidence.js';
 import type { Examination, StartCause, StartEvidence } from '../start/cause.js';
 import type { DatabaseSize, RecentWrites } from '../writes/evidence.js';
+import type { CertificateEvidence } from './certificate.js';
 
 /**
  * Everything that one probe of a cluster found out, and the reasons for what is missing. Triage rules judge only
@@ -440,13 +439,6 @@ export interface AlarmEvidence {
   readonly memberId: bigint;
   /** `NOSPACE`, `CORRUPT`, or a name that only a newer server knows. */
   readonly alarm: string;
-}
-
-/** The certificate that a member serves on its client port. Dates are wall time, in milliseconds. */
-export interface CertificateEvidence
-  extends Validity,
-    Partial<Pick<ServedCertificate, 'issuer' | 'issuerKey'>> {
-  readonly subject: string;
 }
 
 /** A member that responds for this cluster and is not in its member list, usually because it was removed. */

@@ -10,7 +10,8 @@ import { findValue } from '../../../host/probe-result.js';
 import { findLocal, findMemberOnHost } from '../host/own-member.js';
 import { findPeerRow, findPeerTable } from '../peers/answers.js';
 import type { PeerSettings } from '../peers/evidence.js';
-import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from './evidence.js';
+import type { CertificateEvidence } from './certificate.js';
+import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { listStatuses } from './responding-members.js';
 import { findOwnQuota } from './storage.js';
 

@@ -1,8 +1,7 @@
 /** The table of peers: each member as this host sees it. */
 
-import type { ServedCertificate } from '../../../etcd/client/api.js';
-import type { PeerVersions } from '../../../etcd/client/peer-port.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
+import type { CertificateEvidence } from '../cluster/certificate.js';
 import type { BlockingRule, InputFilter } from '../network/firewall.js';
 
 /** One side's refusal of the other side's peer certificate. */
@@ -72,9 +71,9 @@ export interface DialError {
 
 /** The settings of a member that its peer port shows. */
 export interface PeerSettings {
-  readonly certificate?: ServedCertificate | undefined;
+  readonly certificate?: CertificateEvidence | undefined;
   /** Only read if the member has returned no status. */
-  readonly versions?: PeerVersions | undefined;
+  readonly versions?: { readonly server: string; readonly cluster: string | undefined } | undefined;
 }
 
 export interface PeerRow extends PeerSettings {

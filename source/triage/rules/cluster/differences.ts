@@ -33,7 +33,7 @@ function judgeDifferences(evidence: ClusterEvidence): readonly Verdict<Code>[] {
       const [first] = group;
       const { code } = settings[first.setting];
       const ports = formatList(group.flatMap((each) => settings[each.setting].port ?? []));
-      const { noun, why, next } = explain(code, ports, evidence);
+      const { noun, why, next } = explain(first, ports, evidence);
       const odd = first.groups.slice(0, -1).flatMap(({ members }) => members);
       return {
         severity: 'ok',
@@ -77,11 +77,11 @@ function isReportedElsewhere(evidence: ClusterEvidence, { setting: id }: Differe
 }
 
 function explain(
-  code: Code,
+  { setting: id, groups }: Difference,
   ports: string,
   evidence: ClusterEvidence,
 ): { noun: string; why: string; next: Text } {
-  switch (code) {
+  switch (settings[id].code) {
     case 'different-releases':
       return {
         noun: 'their release of etcd',
@@ -99,12 +99,14 @@ function explain(
             : adviseEqualQuota(evidence, smaller),
       };
     }
-    case 'different-schemes':
+    case 'different-schemes': {
+      const left = groups.flatMap(({ value, members }) => (value === 'https' ? [] : members));
       return {
         noun: `their ${ports} scheme`,
         why: 'the traffic to a URL with http is not encrypted, and anybody can connect there',
-        next: message`if you are moving to TLS, continue with the next member, as "Planned changes" in the manual says${markRestart([])}`,
+        next: message`if you are moving to TLS, and triage reports no problem, continue with ${namesOf(left)}, as "Planned changes" in the manual says${markRestart(left.map(memberLabel))}`,
       };
+    }
     case 'different-issuers':
       return {
         noun: `the issuer of their ${ports} certificate`,

@@ -7,7 +7,7 @@ import { parseUrls } from '../../../host/network/flag-urls.js';
 import { findValue } from '../../../host/probe-result.js';
 import { markRestart, message, setting, type Text } from '../../../messages/message.js';
 import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
-import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
 import { findChangedFiles, findEdit, hasNewClientUrls } from '../../evidence/configuration/unloaded-files.js';
 import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
@@ -30,7 +30,7 @@ export function listRestartObstacles(evidence: ClusterEvidence): readonly Obstac
     evidence: cause.evidence,
     ...describeCorrection(cause, etcd),
   }));
-  const others = [judgeDirectories, judgeQuota, judgePeerUrls, judgeHandshakes].flatMap(
+  const others = [judgeDirectories, judgeQuota, judgePeerUrls, judgeHandshakes, judgeSchemes].flatMap(
     (judge) => judge(evidence) ?? [],
   );
   return [...ofFiles, ...others];
@@ -152,6 +152,27 @@ function judgeHandshakes(evidence: ClusterEvidence): Obstacle | undefined {
     ],
   };
 }
+
+/** `member update` has changed the scheme of a peer, which has not been restarted since. */
+function judgeSchemes(evidence: ClusterEvidence): Obstacle | undefined {
+  const peers = listPeersOfOtherScheme(evidence);
+  const names = namesOf(peers);
+  return peers.length === 0
+    ? undefined
+    : {
+        title: `the member list has another scheme than the peer port of ${names}`,
+        why: 'etcd keeps its present connections, but could make no new connection after a restart',
+        evidence: peers.map(({ peerUrls }) => `the member list has ${safeText(peerUrls.join())}`),
+        next: message`first restart ${names} with the listed URL in ${setting('listen-peer-urls')}${markRestart(peers.map(memberLabel))}. Or change the list back with ${onExamined('member', 'update', 'NAME', 'PEER_URL')}`,
+      };
+}
+
+export const listPeersOfOtherScheme = (evidence: ClusterEvidence): readonly MemberEvidence[] =>
+  evidence.members.filter((member) => {
+    const { answer, hasConnection } = findPeerRow(evidence, member) ?? {};
+    const isBroken = listBrokenPaths(evidence).some((path) => path.member === member);
+    return answer?.kind === 'other-scheme' && hasConnection === true && !isBroken;
+  });
 
 /** Lists the peers with which etcd has a connection, although a handshake with this host's files fails for its CA. */
 export function listKeptPeers(evidence: ClusterEvidence) {

@@ -13,7 +13,7 @@ import { findPeerRow, findPeerTable, isReached } from '../../evidence/peers/answ
 import { type BrokenPath, listBrokenPaths, type PathFault } from '../../evidence/peers/broken-paths.js';
 import { describeAnswer, formatPeerTable } from '../../evidence/peers/describe-table.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { listKeptPeers } from '../configuration/restart-obstacles.js';
+import { listKeptPeers, listPeersOfOtherScheme } from '../configuration/restart-obstacles.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { adviseOnPaths } from './path-advice.js';
 
@@ -152,7 +152,7 @@ function summarizePaths(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   if (unproven.length === 0) {
     return [reportOk(`peer URL of ${names} reached`)];
   }
-  if (listKeptPeers(evidence).length === unproven.length) {
+  if (listKeptPeers(evidence).length + listPeersOfOtherScheme(evidence).length === unproven.length) {
     return [];
   }
   const answers = unproven.map(({ member, row }) =>

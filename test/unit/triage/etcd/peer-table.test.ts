@@ -223,3 +223,14 @@ test('a loopback URL that only this host’s settings have is corrected there, a
   assert.match(nextText(ofPaths, noCommandFlags), /--initial-cluster/u);
   assert.equal(formatFacts(ofPaths.evidence).match(/its own host/gu)?.length, 1);
 });
+
+test('after an update of the member list to another scheme, no host is healthy although the connections last', () => {
+  const otherScheme: PeerAnswer = { kind: 'other-scheme', served: 'http' };
+  const kept = { hasConnection: true, isCalling: true };
+  const ofPeer = triage({ rows: [rowOf(2, otherScheme, kept), rowOf(3, answering, kept)] });
+  assert.deepEqual(ofPeer.codes, ['restart-would-fail']);
+  assert.match(ofPeer.steps, /first restart m2.*holds now without m2/u);
+  const own = { url: memberOf(1).peerUrls[0] ?? '', isCalled: true, answer: otherScheme };
+  const rows = [2, 3].map((ordinal) => rowOf(ordinal, answering, kept));
+  assert.deepEqual(triage({ own, rows }).codes, ['peer-urls-outdated']);
+});
