@@ -20,7 +20,8 @@ const routeLastsMs = { direct: Infinity, loopback: Infinity, tunnel: 30_000, unk
 
 /**
  * Decides where a client with a password may connect. Behind a tunnel, a member's URL can lead to any host of the
- * operator's own network. A member list may also have URLs without TLS. Each link asks before it dials, so no call can take a password or a token past the gate.
+ * operator's own network. A member list may also have URLs without TLS. Each link asks before it dials, so no call can
+ * take a password or a token past the gate.
  */
 export class LoginGate {
   readonly #parts: LoginGateParts;

@@ -1,4 +1,3 @@
-import { byteSize } from '../../../base/text/quantities.js';
 import { markRestart, message, setting, type Text } from '../../../messages/message.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
@@ -14,5 +13,5 @@ export function adviseEqualQuota(evidence: ClusterEvidence, { members, bytes }: 
     members.length === 1
       ? `the host of ${namesOf(members)}`
       : `the hosts of ${namesOf(members)}, one at a time`;
-  return message`on ${hosts}, set ${setting('quota-backend-bytes', String(bytes))} (${byteSize(bytes)}), and restart etcd${markRestart(members.map(memberLabel))}: ${commandsOf(evidence).restart}`;
+  return message`on ${hosts}, set ${setting('quota-backend-bytes', String(bytes))}, and restart etcd${markRestart(members.map(memberLabel))}: ${commandsOf(evidence).restart}`;
 }
