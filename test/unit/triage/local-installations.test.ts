@@ -75,6 +75,7 @@ function createHost(ordinals: readonly number[]) {
     examineSetup: record('setup', () => ({ causes: [], unchecked: [] })),
     probePeers: async () => undefined,
     askPeerUrls: async () => [],
+    compareWithProcess: async () => ({ known: true, value: undefined }) as const,
   };
   const readHost = async () => report as HostReport;
   async function collect(cluster: ClusterEvidence, previous?: ClusterEvidence): Promise<ClusterEvidence> {
