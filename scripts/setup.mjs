@@ -71,9 +71,7 @@ function projectNode() {
     return node;
   }
   const { engines } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
-  const [major, minor] = engines.node.replace('>=', '').split('.').map(Number);
-  const [ownMajor, ownMinor] = process.versions.node.split('.').map(Number);
-  if (ownMajor < major || (ownMajor === major && ownMinor < minor)) {
+  if (Number.parseInt(process.versions.node, 10) < Number(engines.node.replace('>=', ''))) {
     process.stderr.write(
       `setup: npm did not complete the installation of the package \`node\`, and this is Node ${process.versions.node}: ` +
         `allow that package's scripts (npm help install-scripts), or use Node ${engines.node.replace('>=', '')} or newer\n`,

@@ -142,7 +142,7 @@ async function writePart(part, chunks, partOfChunk) {
     write: false,
     platform: 'node',
     format: 'cjs',
-    target: 'node22',
+    target: 'node24',
     supported: { 'dynamic-import': false },
     define: { 'import.meta': '__meta' },
     minify: true,

@@ -27,7 +27,7 @@ const settings = {
   bundle: true,
   platform: 'node',
   format: 'esm',
-  target: 'node22',
+  target: 'node24',
   // Converts regular expressions with Unicode classes to `new RegExp`. As literals they are compiled when
   // their file is parsed, which takes 20 ms for those of emoji alone. Otherwise they are compiled when their
   // module is first needed.

@@ -75,8 +75,7 @@ export function findKeptComment({ lines }: Sources, value: string): string | und
 }
 
 function findLastLine(lines: readonly Line[], word: string): Line | undefined {
-  const escaped = word.replaceAll(/[\\^$.*+?()[\]{}|]/gu, '\\$&');
-  const pattern = new RegExp(`(?<![\\w-])${escaped}(?![\\w-])`, 'u');
+  const pattern = new RegExp(`(?<![\\w-])${RegExp.escape(word)}(?![\\w-])`, 'u');
   return lines.findLast(({ text }) => pattern.test(text));
 }
 

@@ -1,5 +1,4 @@
 import { toBytes } from '../base/bytes/byte-string.js';
-import { startTimeout } from '../base/start-timeout.js';
 import { byteSize, formatCount } from '../base/text/quantities.js';
 import { keyText } from '../base/text/safe-text.js';
 import type { MomentPorts } from './history/find-moment.js';
@@ -41,7 +40,7 @@ export async function measureKinds({
   if (reads === undefined) {
     return undefined;
   }
-  const limit = startTimeout(timeMaxMs);
+  const limit = AbortSignal.timeout(timeMaxMs);
   const either = signal === undefined ? limit : AbortSignal.any([signal, limit]);
   const ports: UsagePorts = { ...reads, signal: either, ...(registryRoots && { registryRoots }) };
   try {

@@ -3,7 +3,7 @@
  * because an old Node would fail on anything newer with a stack trace.
  */
 
-/** The oldest Node that works, such as `22.7`. The build takes it from `engines` in package.json. */
+/** The oldest Node that works, such as `26`. The build takes it from `engines` in package.json. */
 declare const __ETCDSCOPE_OLDEST_NODE__: string;
 
 const [oldestMajor = 0, oldestMinor = 0] = __ETCDSCOPE_OLDEST_NODE__.split('.').map(Number);

@@ -1,7 +1,6 @@
 /** The entrance for a command that needs a diagnosis: `triage`, `kube triage`, `recover` and `repair`. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startTimeout } from '../base/start-timeout.js';
 import type { EtcdClient } from '../etcd/client/api.js';
 import { closeGaps } from '../host/close-gaps.js';
 import { openHost } from '../host/host-files.js';
@@ -236,7 +235,7 @@ async function compareWithPast(examined: Examined, ports: ExaminePorts): Promise
 }
 
 const startDeadline = ({ kubernetesTimeoutMs }: ExamineOptions, scale: number): AbortSignal | undefined =>
-  kubernetesTimeoutMs === undefined ? undefined : startTimeout(scale * kubernetesTimeoutMs);
+  kubernetesTimeoutMs === undefined ? undefined : AbortSignal.timeout(scale * kubernetesTimeoutMs);
 
 /** The pause ends early with the signal. */
 const createPause = (signal: AbortSignal) => (ms: number) =>

@@ -1,5 +1,4 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
-import { startTimeout } from '../../base/start-timeout.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { scaleTimeout } from '../../host/probe-budget.js';
 import { planReplay } from '../../keyspace/history/replay/plan-replay.js';
@@ -54,7 +53,10 @@ export async function measureKept(
   if (reads === undefined) {
     return undefined;
   }
-  const limited = AbortSignal.any([startTimeout(scaleTimeout(timeMaxMs)), ...(signal ? [signal] : [])]);
+  const limited = AbortSignal.any([
+    AbortSignal.timeout(scaleTimeout(timeMaxMs)),
+    ...(signal ? [signal] : []),
+  ]);
   const [keys, changes] = await Promise.all([
     readKeys({ ...reads, signal: limited }, compaction.revision).catch(() => undefined),
     replayChanges(client, compaction, limited).catch(() => ({ records: [], isComplete: false })),

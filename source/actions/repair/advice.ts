@@ -1,6 +1,5 @@
 /** Tells triage and the inspector what `repair` would do, so that they print its steps and no others. */
 
-import { startTimeout } from '../../base/start-timeout.js';
 import { formatCount } from '../../base/text/quantities.js';
 import { listStepEffects } from '../../etcd/distributions/steps/remedy-step.js';
 import { observe } from '../../host/observe.js';
@@ -178,7 +177,7 @@ async function checkRemedy(
 ): Promise<RepairAdvice | undefined> {
   // Triage skips the check of kubeadm's configuration, because that check runs kubeadm.
   const checked = remedy.steps.flatMap(listStepEffects).filter(({ kind }) => kind !== 'configures-kubeadm');
-  const signal = startTimeout(timeoutMs);
+  const signal = AbortSignal.timeout(timeoutMs);
   const check = (some: typeof checked) =>
     deriveHostChecks({ ...describeDiagnosedHost(context), effects: some, signal, nowMs });
   const checks = await check(checked);

@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { startTimeout } from '../../base/start-timeout.js';
 import type { CommandIo } from '../shared/command.js';
 import { linesText, write } from '../shared/output/write.js';
 
@@ -19,7 +18,7 @@ async function confirm(text: string, io: CommandIo): Promise<void> {
   await write(io.stderr, linesText(lines));
   // Loaded only here, because few starts ask.
   const { requireYes } = await import('../shared/ask-line.js');
-  const timeout = startTimeout(responseTimeoutMs);
+  const timeout = AbortSignal.timeout(responseTimeoutMs);
   const signal = AbortSignal.any([io.signal, timeout]);
   try {
     await requireYes(

@@ -1,4 +1,3 @@
-import { startTimeout } from '../../base/start-timeout.js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
 import { type ConnectOptions, leavesTls, usesVerifiedTls } from '../connect/options.js';
 import type { Endpoint } from './api.js';
@@ -98,7 +97,7 @@ export class LoginGate {
   async #findRoute(): Promise<Route> {
     const { options, listMembers, readMetricsPage } = this.#parts;
     const { endpoints, dialTimeoutMs } = options;
-    const connecting = startTimeout(dialTimeoutMs);
+    const connecting = AbortSignal.timeout(dialTimeoutMs);
     const lists = endpoints.map(async (endpoint) => {
       const list = await listMembers(endpoint, connecting);
       return list.length > 0 ? list : Promise.reject();

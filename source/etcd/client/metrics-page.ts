@@ -7,7 +7,6 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { readStream } from '../../../node-core/shared/read-stream.js';
 import { connectVerified } from '../../../node-core/shared/trust/handshake.js';
 import { debugLog, msSince } from '../../base/debug/debug-log.js';
-import { startTimeout } from '../../base/start-timeout.js';
 import type { MetricsCallOptions } from './api.js';
 import { dialOptions, type EndpointAddress } from './endpoint-address.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';
@@ -35,7 +34,7 @@ export async function readMetricsPage(
 ): Promise<string> {
   const url = `${address.endpoint.replace(/\/$/u, '')}/metrics`;
   const startMs = performance.now();
-  const timeout = startTimeout(timeoutMs);
+  const timeout = AbortSignal.timeout(timeoutMs);
   const request = requestHttp({
     host: address.host,
     port: address.port,

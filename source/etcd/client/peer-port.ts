@@ -8,7 +8,6 @@ import { decodeMemberJson } from '../../../node-core/formats/membership/member-j
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { connectVerified, type VerifiedOptions } from '../../../node-core/shared/trust/handshake.js';
 import { debugLog, msSince } from '../../base/debug/debug-log.js';
-import { startTimeout } from '../../base/start-timeout.js';
 import type { HostFiles } from '../../host/host-files.js';
 import { connectPort } from '../../host/network/connect-port.js';
 import { sendGet } from '../../host/network/http-get.js';
@@ -162,7 +161,7 @@ async function get(
     return { isConnected: false, outcome: 'failed' };
   }
   const startMs = performance.now();
-  const signal = AbortSignal.any([...(cancel ? [cancel] : []), startTimeout(scaleTimeout(timeoutMs))]);
+  const signal = AbortSignal.any([...(cancel ? [cancel] : []), AbortSignal.timeout(scaleTimeout(timeoutMs))]);
   const options = { ...tls, headers: { 'content-length': body.length }, signal };
   const result = await sendGet(new URL(path, url), options, bodyLengthMax, body);
   const page = 'status' in result && result.status === 200 ? result : undefined;

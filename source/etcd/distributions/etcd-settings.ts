@@ -89,8 +89,7 @@ function createRenaming(from: string | undefined, to: string): (value: string) =
   if (from === undefined || from === to || usualWords.has(from)) {
     return (value) => value;
   }
-  const escaped = from.replaceAll(/[^\w]/gu, (character) => `\\u{${character.codePointAt(0)?.toString(16)}}`);
-  const name = new RegExp(`(?<!\\w)${escaped}(?!\\w)`, 'gu');
+  const name = new RegExp(`(?<!\\w)${RegExp.escape(from)}(?!\\w)`, 'gu');
   return (value) => value.replaceAll(name, () => to);
 }
 

@@ -18,12 +18,6 @@ export interface Route {
 /** Creates the pool of connections to a server, with its CAs and its proxy. @throws S3Error */
 export function createRoute(server: URL, settings: Partial<StoreSettings>, environment: Environment): Route {
   const proxy = parseProxy(settings.proxy ?? findProxy(server, environment));
-  // Older versions would ignore the proxy.
-  if (proxy !== undefined && !process.allowedNodeEnvironmentFlags.has('--use-env-proxy')) {
-    throw new S3Error(
-      'this Node cannot use a proxy: use Node 22.21, or 24.5 or later, or the single executable.',
-    );
-  }
   const options = {
     keepAlive: true,
     lookup: lookupInChild,

@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { startTimeout } from '../../base/start-timeout.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { Upload } from './bucket.js';
 import type { Request, Requester } from './requester.js';
@@ -136,7 +135,7 @@ export const createAbortRequest = (key: string, uploadId: string): Request => ({
 /** Aborts an upload, also after the signal. @returns the error, which says so if parts stay */
 async function abortAfter(error: unknown, requester: Requester, key: string, id: string): Promise<unknown> {
   const isAborted = await requester
-    .call({ ...createAbortRequest(key, id), signal: startTimeout(abortMs) })
+    .call({ ...createAbortRequest(key, id), signal: AbortSignal.timeout(abortMs) })
     .then(
       () => true,
       (failure: unknown) => failure instanceof S3Error && failure.code === 'NoSuchUpload',

@@ -25,7 +25,7 @@ const options: DecodeOptions = {
   allowNaN: false,
   allowInfinity: false,
   allowUndefined: false,
-  strictUtf8: true,
+  rejectInvalidUtf8: true,
   tags: {
     // Tag 0 is a time as text.
     0: (content) => content(),

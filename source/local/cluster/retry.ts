@@ -1,5 +1,4 @@
 import { setTimeout } from 'node:timers/promises';
-import { startTimeout } from '../../base/start-timeout.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
 
@@ -11,7 +10,7 @@ const finalKinds: readonly EtcdErrorKind[] = ['cancelled', 'unauthenticated', 'p
 
 /** Repeats a call while members reconnect, elect a leader or catch up. Rejects with the last error after 30 s. */
 export async function retryUntilAccepted<Result>(call: () => Promise<Result>): Promise<Result> {
-  const timeout = startTimeout(timeoutMs);
+  const timeout = AbortSignal.timeout(timeoutMs);
   for (;;) {
     try {
       return await call();

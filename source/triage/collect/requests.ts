@@ -1,4 +1,3 @@
-import { startTimeout } from '../../base/start-timeout.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { captureResult, responseTimeoutMs } from '../../etcd/client/capture-result.js';
 import { type MetricsReading, readMetricsPage } from '../../etcd/metrics/reading.js';
@@ -14,7 +13,10 @@ export interface ProbePorts<Client = EtcdClient> {
 
 /** Returns a signal that aborts after `responseTimeoutMs`, for calls that have no timeout option. */
 export const createTimeoutSignal = ({ client, signal }: ProbePorts): AbortSignal =>
-  AbortSignal.any([...(signal === undefined ? [] : [signal]), startTimeout(responseTimeoutMs(client))]);
+  AbortSignal.any([
+    ...(signal === undefined ? [] : [signal]),
+    AbortSignal.timeout(responseTimeoutMs(client)),
+  ]);
 
 /** Asks the member at `endpoint` for its status, whichever cluster it belongs to. */
 export async function requestStatus(

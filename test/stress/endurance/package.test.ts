@@ -39,8 +39,7 @@ test('an older Node says in one sentence which one is needed, as engines and the
     await writeFile(pretend, `Object.defineProperty(process, 'versions', { value: ${versions} });`);
     return spawnSync(process.execPath, ['--require', pretend, bundle, '--version'], { encoding: 'utf8' });
   };
-  const [major, minor] = oldest.split('.').map(Number);
-  for (const old of ['12.22.12', '20.20.2', `${major}.${minor - 1}.0`]) {
+  for (const old of ['12.22.12', '20.20.2', `${oldest - 1}.9.0`]) {
     const { status, stdout, stderr } = await startedBy(old);
     assert.deepEqual({ status, stdout }, { status: 1, stdout: '' });
     assert.match(
@@ -48,5 +47,5 @@ test('an older Node says in one sentence which one is needed, as engines and the
       new RegExp(`^etcdscope needs Node ${oldest} or newer, .* Node ${old}: install .*\n$`),
     );
   }
-  assert.equal((await startedBy(`${oldest}.0`)).status, 0);
+  assert.equal((await startedBy(`${oldest}.0.0`)).status, 0);
 });

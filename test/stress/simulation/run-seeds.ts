@@ -118,7 +118,7 @@ async function bundleWorker(program: Program, broken: BrokenRule | undefined): P
     write: false,
     platform: 'node',
     format: 'cjs',
-    target: 'node24',
+    target: 'node26',
     logLevel: 'error',
     // The simulated hosts have their own databases.
     external: ['lmdb'],

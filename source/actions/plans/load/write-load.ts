@@ -2,7 +2,6 @@ import { randomBytes } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { errorMessage } from '../../../../node-core/shared/error-message.js';
 import { KVService } from '../../../../proto/generated/etcdserverpb.js';
-import { startTimeout } from '../../../base/start-timeout.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import type { BulkConnection, EtcdClient } from '../../../etcd/client/api.js';
@@ -67,7 +66,7 @@ async function openConnections(
   { members, writers }: LoadStep,
   { client }: LoadPorts,
 ): Promise<readonly BulkConnection[]> {
-  const signal = startTimeout(openMaxMs);
+  const signal = AbortSignal.timeout(openMaxMs);
   const opening = Array.from({ length: Math.ceil(writers / writersOfConnection) }, (_, index) => {
     const endpoint = members[index % members.length]?.endpoint ?? '';
     return client.openBulkConnection(endpoint, signal).catch((error: unknown) => {

@@ -6,7 +6,6 @@ import type { Choices } from '../../../actions/repair/remedy.js';
 import { createClaim, isClusterVisible } from '../../../actions/rescue/cluster-claim.js';
 import { listHostMembers, locateMember } from '../../../actions/rescue/situation.js';
 import { explainError } from '../../../base/errors/explain-error.js';
-import { startTimeout } from '../../../base/start-timeout.js';
 import { duration, minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
@@ -28,7 +27,7 @@ export async function waitForClusterLock(
   { io, flags }: Invocation,
 ): Promise<(() => Promise<void>) | undefined> {
   const line = new ProgressLine(io);
-  const limit = startTimeout(lockWaitMaxMs);
+  const limit = AbortSignal.timeout(lockWaitMaxMs);
   try {
     return await takeClusterLock(client, AbortSignal.any([io.signal, limit]), () =>
       line.announce('waiting until the repair of another master has ended …'),

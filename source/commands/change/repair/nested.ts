@@ -16,7 +16,6 @@ import { explainUnconfirmed } from '../../../actions/repair/repair-plan.js';
 import type { StepTask } from '../../../actions/repair/run-step.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { InvariantError } from '../../../base/errors/invariant-error.js';
-import { startTimeout } from '../../../base/start-timeout.js';
 import { byteSize, duration, minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
@@ -120,7 +119,9 @@ export class NestedCommands {
         );
       }
     };
-    const limit = plan.steps.some(({ kind }) => kind === 'await-member') ? [startTimeout(catchUpMaxMs)] : [];
+    const limit = plan.steps.some(({ kind }) => kind === 'await-member')
+      ? [AbortSignal.timeout(catchUpMaxMs)]
+      : [];
     const result = await runPlan(plan, ports, AbortSignal.any([stop, ...limit]), report, {
       isPreconfirmed: true,
     });

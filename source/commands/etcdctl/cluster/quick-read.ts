@@ -3,7 +3,6 @@ import {
   type RangeRequest,
   type RangeResponse,
 } from '../../../../proto/generated/etcdserverpb.js';
-import { startTimeout } from '../../../base/start-timeout.js';
 import { openBulkConnection } from '../../../etcd/client/bulk-connection.js';
 import { parseEndpoint } from '../../../etcd/client/endpoint-address.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
@@ -42,7 +41,7 @@ export async function readQuickly(
     return undefined;
   }
   const address = parseEndpoint(toUrl(endpoint, settings));
-  const deadline = startTimeout(
+  const deadline = AbortSignal.timeout(
     Math.min(Math.max(Math.ceil(flags.duration('command-timeout')), 0), timerMsMax),
   );
   const signal = AbortSignal.any([io.signal, deadline]);

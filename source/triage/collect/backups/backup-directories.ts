@@ -1,7 +1,6 @@
 import { errorCode } from '../../../../node-core/shared/disk-error.js';
 import { errorMessage } from '../../../../node-core/shared/error-message.js';
 import { filterAsync } from '../../../base/collections.js';
-import { startTimeout } from '../../../base/start-timeout.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { readLiveIdentity } from '../../../etcd/client/live-identity.js';
 import { findMainManager } from '../../../etcd/connect/discovery/kops/managers.js';
@@ -97,7 +96,7 @@ export function createOwnerCheck(owner: Owner): OwnerCheck {
     }
     sampling ??= readLiveIdentity(client, {
       against: backup,
-      signal: startTimeout(scaleTimeout(samplingMaxMs)),
+      signal: AbortSignal.timeout(scaleTimeout(samplingMaxMs)),
     }).catch(() => cluster);
     return isOwnBackup(backup, { cluster: await sampling, rescues });
   };

@@ -1,6 +1,5 @@
 /** Compares the parts of this host that fail with their last working state. */
 
-import { startTimeout } from '../../../base/start-timeout.js';
 import { duration, hourMs } from '../../../base/text/quantities.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { type HostFiles, readText } from '../../../host/host-files.js';
@@ -60,7 +59,7 @@ export async function observeChanges(
   ) {
     return undefined;
   }
-  const limit = startTimeout(scaleTimeout(searchMaxMs));
+  const limit = AbortSignal.timeout(scaleTimeout(searchMaxMs));
   const signal = AbortSignal.any([ports.signal, limit]);
   const { etcd, kubernetes } = observed;
   const isResponding = findRespondingMembers(etcd).length > 0;

@@ -1,5 +1,4 @@
 import { explainError } from '../../../base/errors/explain-error.js';
-import { startTimeout } from '../../../base/start-timeout.js';
 import { duration } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Environment } from '../../../host/credentials/caller-kubeconfig.js';
@@ -44,7 +43,7 @@ export async function observeKubernetes(
 ): Promise<ProbeResult<KubernetesEvidence | undefined>> {
   const { objectsTimeoutMs, isHostOfCluster } = ports;
   const probedAtMs = ports.nowMs();
-  const limit = objectsTimeoutMs === undefined ? [] : [startTimeout(objectsTimeoutMs)];
+  const limit = objectsTimeoutMs === undefined ? [] : [AbortSignal.timeout(objectsTimeoutMs)];
   const signal = AbortSignal.any([ports.signal, ...limit]);
   // The probe of this host starts at once only if the host is known to belong to the cluster. Otherwise the objects
   // must show that first.

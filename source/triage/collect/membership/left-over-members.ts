@@ -3,7 +3,6 @@
 import { readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { readV2Member } from '../../../../node-core/formats/v2-store.js';
-import { startTimeout } from '../../../base/start-timeout.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { compareMembers, findDataPaths, readMemberData } from '../../../host/member-data/member-data.js';
@@ -44,7 +43,7 @@ async function search(
   if (newest.index === 0 || silentIds.every((id) => newest.members.some((member) => member.id === id))) {
     return undefined;
   }
-  const signal = startTimeout(scaleTimeout(timeoutMs));
+  const signal = AbortSignal.timeout(scaleTimeout(timeoutMs));
   const data = await readMemberData(paths, () => ({ signal }));
   const ids = compareMembers(data).leftOver.map(({ id }) => id);
   const hasAll = ({ v2Store }: RaftSnapshot): boolean =>

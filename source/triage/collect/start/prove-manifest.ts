@@ -1,6 +1,5 @@
 /** Compares a manifest with the record of its pod's last run, in the data of this host's member. */
 
-import { startTimeout } from '../../../base/start-timeout.js';
 import { duration } from '../../../base/text/quantities.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { HostFiles } from '../../../host/host-files.js';
@@ -49,7 +48,7 @@ export async function proveManifest(
   file: StaticPodFile,
   prove: (source: RecordSource, file: StaticPodFile) => Promise<ManifestProof> = proveLastRun,
 ): Promise<ManifestProof> {
-  const limit = startTimeout(scaleTimeout(readMaxMs));
+  const limit = AbortSignal.timeout(scaleTimeout(readMaxMs));
   const data =
     etcd?.dataDirectory === undefined
       ? undefined

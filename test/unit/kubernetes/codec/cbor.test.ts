@@ -34,6 +34,11 @@ describe('an object that is stored as CBOR', () => {
     assert.equal(kubectlJson(whole.tree).replaceAll(/\s+/g, ''), '{"data":"aGkh"}');
   });
 
+  test('is damaged if a text string is no UTF-8', () => {
+    assert.equal(findDamage(Buffer.from('d9d9f7a1416162c3bc', 'hex')), undefined);
+    assert.match(findDamage(Buffer.from('d9d9f7a1416162c328', 'hex')) ?? '', /^damaged CBOR/);
+  });
+
   test('is damaged when it was cut, and no depth breaks the reader', () => {
     assert.equal(findDamage(widget), undefined);
     for (let length = 4; length < widget.length; length += 7) {

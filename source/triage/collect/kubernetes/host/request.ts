@@ -2,7 +2,6 @@
 
 import type { IncomingHttpHeaders } from 'node:http';
 import { lookupInChild } from '../../../../base/lookup-in-child.js';
-import { startTimeout } from '../../../../base/start-timeout.js';
 import type { Kubeconfig } from '../../../../host/credentials/kubeconfig.js';
 import { quoteLine } from '../../../../host/logs/quote.js';
 import { isPortBlocked } from '../../../../host/network/blocked-port.js';
@@ -45,7 +44,7 @@ export async function sendRequest(
 
 /** Returns a signal that also ends after the timeout of a probe, which begins now. */
 export const addTimeout = (signal: AbortSignal, timeoutMs: number): AbortSignal =>
-  AbortSignal.any([signal, startTimeout(scaleTimeout(timeoutMs))]);
+  AbortSignal.any([signal, AbortSignal.timeout(scaleTimeout(timeoutMs))]);
 
 export const isCertificateError = (code: string): boolean =>
   /CERT|SIGNATURE/u.test(code) && !code.startsWith('ERR_');
