@@ -138,7 +138,7 @@ export function responseType(request: Message['type']): Message['type'] {
  */
 function hasUnappliedConfChange(raft: Raft): boolean {
   const { log, config } = raft;
-  for (let low = log.applied + 1; low <= log.committed; ) {
+  for (let low = log.applied + 1; low <= log.committed;) {
     const entries = log.slice(low, log.committed + 1, config.maxMessageBytes);
     if (entries.some(isConfChangeEntry)) {
       return true;

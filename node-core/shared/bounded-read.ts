@@ -69,7 +69,7 @@ function* readChunks(path: string, bytesMax: number, chunks: Buffer[]): Generato
       chunks.push(whole.subarray(0, readSync(descriptor, whole)));
     }
     let lacksWriter = stats.isFIFO() && !inheritedPath.test(path);
-    for (let length = chunks[0]?.length ?? 0, idleMs = 0; ; ) {
+    for (let length = chunks[0]?.length ?? 0, idleMs = 0; ;) {
       const count = readAvailable(descriptor);
       lacksWriter &&= count === 0;
       if (count === undefined || lacksWriter) {

@@ -6,7 +6,7 @@ export interface Element {
 /** Splits DER (X.690) into its top-level elements. @throws RangeError */
 export function parseElements(bytes: Uint8Array): Element[] {
   const elements: Element[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const first = bytes[at + 1] ?? 0;
     const lengthBytes = first < 0x80 ? 0 : first & 0x7f;
     const start = at + 2 + lengthBytes;

@@ -40,7 +40,7 @@ export function* checkHashInSteps({ read, sizeBytes }: HashedFile): Generator<nu
 }
 
 export function checkHash(file: HashedFile, onProgress?: (share: number) => void): HashVerdict {
-  for (const steps = checkHashInSteps(file); ; ) {
+  for (const steps = checkHashInSteps(file); ;) {
     const step = steps.next();
     if (step.done === true) {
       return step.value;

@@ -221,7 +221,7 @@ class History implements LogHistory {
     read: (window: Window) => Promise<{ readonly result: T; readonly hasGaps: boolean }>,
   ): Promise<T> {
     let window = await this.#cover(fromRevision, toRevision, options);
-    for (let isRenewed = false; ; ) {
+    for (let isRenewed = false; ;) {
       const { result, hasGaps } = await read(window);
       if (hasGaps && !isRenewed && window.solution?.needsNewerKeys(toRevision) === true) {
         isRenewed = true;
@@ -382,7 +382,7 @@ class History implements LogHistory {
 
   /** @param share returns how much of the work on the scanned bytes is done */
   async #run<T>(steps: Steps<T>, { signal }: ReadOptions, share: () => number): Promise<T> {
-    for (let turnEndMs = performance.now() + turnMs; ; ) {
+    for (let turnEndMs = performance.now() + turnMs; ;) {
       const step = steps.next();
       if (step.done === true) {
         return step.value;

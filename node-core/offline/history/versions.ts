@@ -222,7 +222,7 @@ async function readCurrent(
   signal: AbortSignal | undefined,
 ): Promise<Map<string, KeyValue>> {
   const found = new Map<string, KeyValue>();
-  for (let at = 0, limit = 16; at < keys.length; ) {
+  for (let at = 0, limit = 16; at < keys.length;) {
     signal?.throwIfAborted();
     const wanted = keys.slice(at, at + limit);
     const range = { key: toBytes(wanted[0] ?? ''), rangeEnd: toBytes(`${wanted.at(-1)}\0`), limit };

@@ -74,7 +74,7 @@ export async function findLineage(
     return 'foreign';
   }
   let hasPuts = false;
-  for (let to = index; stored !== undefined && (await reachBack(log, to, pace)); ) {
+  for (let to = index; stored !== undefined && (await reachBack(log, to, pace));) {
     const from = Math.max(log.firstIndex, to - entriesAtOnce);
     for (const entry of log.read(from, to)) {
       const puts = listPuts(decodeRequest(entry));

@@ -206,7 +206,7 @@ class SpillFile {
 
   #write(bytes: Uint8Array): void {
     this.#checkGrowth?.(bytes.length, this.#writtenBytes + bytes.length);
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       at += writeSync(this.#open(), bytes, at, bytes.length - at, this.#writtenBytes + at);
     }
     this.#writtenBytes += bytes.length;

@@ -99,7 +99,7 @@ async function freeBytesAt(directory: string): Promise<number> {
 /** Appends real zeros. A hole in the file would need its space only when LMDB writes there. */
 async function fillWithZeros(file: number, from: number, to: number): Promise<void> {
   try {
-    for (let end = from; end < to; ) {
+    for (let end = from; end < to;) {
       const { bytesWritten } = await writeBuffers(file, listZeros(Math.min(stepBytes.max, to - end)), end);
       end += bytesWritten;
     }

@@ -24,7 +24,7 @@ export class KeyReader {
     locate: (item: Item) => KeyAt,
   ): AsyncGenerator<readonly (readonly [Item, KeyValue | undefined])[]> {
     const { reads, signal, retry = (read) => read() } = this.#ports;
-    for (let at = 0; at < items.length; ) {
+    for (let at = 0; at < items.length;) {
       await reads.budget.waitForRequest(signal);
       const start = at;
       const readPart = async (count: number) => {

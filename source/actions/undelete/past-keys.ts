@@ -207,7 +207,7 @@ export async function* readStoredKeys(
   options: KeyOptions = {},
 ): AsyncGenerator<readonly StoredKey[], void> {
   const size = new ResponseSize(valuesFirst, valuesMost);
-  for (let at = 0; at < wanted.length; ) {
+  for (let at = 0; at < wanted.length;) {
     const responses = await size.request(wanted.length - at, (values) => {
       const requests = wanted
         .slice(at, at + values)

@@ -67,7 +67,7 @@ export class BoundedFile {
     if (this.isRegular) {
       this.#requireGrowth?.(bytes.length, fstatSync(this.#descriptor).size + bytes.length);
     }
-    for (let written = 0; written < bytes.length; ) {
+    for (let written = 0; written < bytes.length;) {
       written += writeSync(this.#descriptor, bytes, written);
       this.#endsInsideLine = written < bytes.length;
     }

@@ -5,7 +5,7 @@
 
 /** The index after the end of the string that begins at `start`. */
 export function stringEnd(text: string, start: number): number {
-  for (let at = start + 1; ; ) {
+  for (let at = start + 1; ;) {
     const quote = text.indexOf('"', at);
     if (quote < 0) {
       return text.length;

@@ -13,7 +13,7 @@ const styles = [
 /** Removes line ends and indentation from JSON. Everything else stays as it is written. */
 function putOnOneLine(text: string, [afterColon, afterComma]: (typeof styles)[number]): string {
   const parts: string[] = [];
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const character = text.charAt(at);
     const end = character === '"' ? stringEnd(text, at) : at + 1;
     if (!/\s/.test(character)) {

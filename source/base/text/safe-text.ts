@@ -97,7 +97,7 @@ function renderBytes(bytes: Uint8Array, render: (text: string) => string): strin
       out += render(decoder.decode(bytes.subarray(runStart, end)));
     }
   };
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const length = wellFormedLength(bytes, at);
     if (length === 0) {
       endRun(at);

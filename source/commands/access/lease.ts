@@ -227,7 +227,7 @@ async function renewUntilStopped(
     }
     await writeHint(io, `not renewed, retrying: ${safeText(error.message)}\n`);
   };
-  for (let response: AccessResponse | undefined = first; ; ) {
+  for (let response: AccessResponse | undefined = first; ;) {
     const ttlSeconds = response?.ttl ?? 1;
     if (ttlSeconds <= 0) {
       throw new ExpectedError(renderForCaller(describeMissingLease(id)));

@@ -83,7 +83,7 @@ function splitPrinted(bytes: Buffer): readonly Piece[] {
     return [{ key: undefined, value: bytes }];
   }
   const pieces: Piece[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const hasKey = isKeyAt(bytes, at) || (pieces.length > 0 && bytes[at] === 0x2f);
     const key = hasKey ? bytes.toString('utf8', at, findLineEnd(bytes, at)) : undefined;
     const start = hasKey ? Math.min(bytes.length, findLineEnd(bytes, at) + 1) : at;

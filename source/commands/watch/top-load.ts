@@ -64,7 +64,7 @@ export async function showTopLoad(
 
 async function measureUntil(endMs: number, sampler: LoadSampler, io: CommandIo): Promise<ClusterLoad> {
   const steps: LoadStep[] = [];
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     const leftMs = endMs - io.now();
     isLast = leftMs < 1.5 * sampler.pauseMs;
     await sleep(isLast ? leftMs : sampler.pauseMs, io.signal);

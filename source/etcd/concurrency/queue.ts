@@ -91,7 +91,7 @@ export async function* observe(
     isStale = true;
   });
   try {
-    for (let revision = 0; ; ) {
+    for (let revision = 0; ;) {
       isStale = false;
       // Each change is read at its own revision, so that a short leadership is not missed.
       const response = await client.kv.range({ ...first, revision }, { signal });

@@ -54,7 +54,7 @@ export async function openSession(
   const intervalMs = Math.min((ttl * secondMs) / 3, timerMaxMs);
 
   async function keepAlive(): Promise<void> {
-    for (let waitMs = intervalMs; !ended.aborted; ) {
+    for (let waitMs = intervalMs; !ended.aborted;) {
       try {
         await sleep(waitMs, undefined, { signal: ended });
         const sentMs = performance.now();

@@ -17,7 +17,7 @@ export async function* readChunks(
   file: Pick<GuardedFile, 'handle'>,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array, void> {
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     signal.throwIfAborted();
     const { buffer, bytesRead } = await file.handle.read(
       Buffer.allocUnsafeSlow(chunkBytes),

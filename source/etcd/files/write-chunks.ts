@@ -17,7 +17,7 @@ export async function writeChunks(
   };
   for await (const chunk of chunks) {
     sweepBuffers(chunk.length);
-    for (let taken = 0; taken < chunk.length; ) {
+    for (let taken = 0; taken < chunk.length;) {
       const piece = chunk.subarray(taken, taken + batchBytes - filled);
       batch.set(piece, filled);
       [taken, filled] = [taken + piece.length, filled + piece.length];

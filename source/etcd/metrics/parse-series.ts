@@ -21,7 +21,7 @@ export function createSeriesParser(
   const wanted = new RegExp(`[ \\t]*(${names.join('|')})(?![a-zA-Z0-9_:])`, 'y');
   return (page) => {
     const found: Series[] = [];
-    for (let start = 0; start < page.length; ) {
+    for (let start = 0; start < page.length;) {
       const newline = page.indexOf('\n', start);
       const end = newline < 0 ? page.length : newline;
       wanted.lastIndex = start;

@@ -87,7 +87,7 @@ async function* readPages(
   findNext: (page: XmlElement) => Query,
 ): AsyncGenerator<XmlElement, void> {
   const asked = new Set<string>();
-  for (let position: Query = {}; !asked.has(JSON.stringify(position)) && asked.size < pagesMax; ) {
+  for (let position: Query = {}; !asked.has(JSON.stringify(position)) && asked.size < pagesMax;) {
     asked.add(JSON.stringify(position));
     // XML cannot hold all characters that a key can.
     const query = { ...request.query, 'encoding-type': 'url', ...position };

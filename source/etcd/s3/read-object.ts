@@ -17,7 +17,7 @@ export async function* readObject(
   let backoff = createBackoff();
   let etag: string | undefined;
   let isWithConsumer = false;
-  for (let offset = start; offset < end; ) {
+  for (let offset = start; offset < end;) {
     try {
       const response = await requester.attempt({
         ...request,

@@ -121,7 +121,7 @@ export class Requester {
 
   /** Runs `work` until it succeeds. @throws S3Error, and the reason of the signal */
   async retry<T>(request: Request, work: () => Promise<T>): Promise<T> {
-    for (const backoff = createBackoff(); ; ) {
+    for (const backoff = createBackoff(); ;) {
       try {
         return await work();
       } catch (error) {

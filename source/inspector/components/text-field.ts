@@ -52,7 +52,7 @@ const createMotion =
   (text, from) => {
     const characters = graphemes.segment(text);
     let at = from;
-    for (let isInWord = false; ; ) {
+    for (let isInWord = false; ;) {
       const next = characters.containing(direction < 0 ? at - 1 : at);
       const isPart = wordPart?.test(next?.segment ?? '') === true;
       if (next === undefined || (isInWord && !isPart)) {

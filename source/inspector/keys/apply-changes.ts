@@ -100,7 +100,7 @@ class TreeDraft {
   }
 
   apply(change: KeyChange, next: KeyChange | undefined): void {
-    for (let path = ''; ; ) {
+    for (let path = ''; ;) {
       const directory = this.#tree.directories.get(path);
       if (directory === undefined) {
         return;

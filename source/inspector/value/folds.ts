@@ -167,7 +167,7 @@ export function foldAll(document: TextDocument): Folds {
   const count = document.starts.length;
   const first = document.format === 'json' ? 1 : 0;
   const top = levelOf(document, first);
-  for (let line = first; line < count; ) {
+  for (let line = first; line < count;) {
     const isNamed = !isDeeper(document, line, top) && levelOf(document, line) === top;
     const last = isNamed ? blockEnd(document, line) : undefined;
     if (last !== undefined) {

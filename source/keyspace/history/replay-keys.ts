@@ -131,7 +131,7 @@ export async function* readLoggedPages(
   signal: AbortSignal | undefined,
 ): AsyncGenerator<ChangesPage> {
   for (const { key, rangeEnd = new Uint8Array() } of listWatchRanges(ranges)) {
-    for (let next: number | undefined = after + 1; next !== undefined && next <= newest; ) {
+    for (let next: number | undefined = after + 1; next !== undefined && next <= newest;) {
       const request = { key, rangeEnd, fromRevision: next, toRevision: newest, values: 'new' } as const;
       const page: ChangesPage = await past.read((log, options) => log.changes(request, options), signal);
       yield page;

@@ -208,7 +208,7 @@ export function cutToDifference(
 /** Shortens the lines of a hunk. Where a line replaced another, both keep the part that differs. */
 export function fitChangedLines(lines: readonly HunkLine[], charactersMax: number): readonly HunkLine[] {
   const fitted = [...lines];
-  for (let at = 0; at < lines.length; ) {
+  for (let at = 0; at < lines.length;) {
     const removed = runLength(lines, at, 'removed');
     const added = runLength(lines, at + removed, 'added');
     for (let pair = 0; pair < Math.min(removed, added); pair += 1) {

@@ -160,7 +160,7 @@ export class UsageSampler {
 
   async #read(spans: readonly Span[], limit: number): Promise<readonly Place[]> {
     const places: Place[] = [];
-    for (let done = 0; done < spans.length; ) {
+    for (let done = 0; done < spans.length;) {
       const next = spans.slice(done, done + (this.#ports.batch?.most ?? 1));
       try {
         const read = await this.#size.request(next.length * limit, (values) =>

@@ -35,7 +35,7 @@ export function childOf(prefix: ByteString, key: ByteString, separator: ByteStri
 /** Lists the directories above `key`, the outermost first, without the root. */
 export function directoriesAbove(key: ByteString, separator: ByteString): readonly ByteString[] {
   const above: ByteString[] = [];
-  for (let prefix = ''; ; ) {
+  for (let prefix = ''; ;) {
     const child = childOf(prefix, key, separator);
     if (!child.directory) {
       return above;

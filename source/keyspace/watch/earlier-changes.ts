@@ -106,7 +106,7 @@ class EarlierReader {
 
   /** @returns why no older changes can be read, if that is so */
   async #readBack(): Promise<string | undefined> {
-    for (let size: number = blockRevisions.first; ; ) {
+    for (let size: number = blockRevisions.first; ;) {
       if (this.#after <= 1) {
         return 'the history begins here';
       }

@@ -143,7 +143,7 @@ class MessageDecoder implements SpecialContext {
   ): void {
     /** Fields before this position are in the tree. */
     let next = 0;
-    for (let hasField = cursor.next(); hasField; ) {
+    for (let hasField = cursor.next(); hasField;) {
       const position = positions[cursor.number];
       const field = position === undefined ? undefined : fields[position];
       if (position === undefined || field === undefined || !this.#fits(field, cursor)) {
@@ -322,7 +322,7 @@ class MessageDecoder implements SpecialContext {
   /** Decodes a packed list: numbers without tags between them. */
   #packed(scalar: ScalarType, range: Range): readonly KubeTree[] {
     const items: KubeTree[] = [];
-    for (let at = range.start; at < range.end; ) {
+    for (let at = range.start; at < range.end;) {
       let end = at;
       while (end < range.end && (this.bytes[end] ?? 0) >= 0x80) {
         end += 1;

@@ -72,7 +72,7 @@ function decodeText(bytes: Buffer, start: number, end: number): string {
     return text;
   }
   let exact = '';
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const [character, length] = characterAt(bytes, at, end);
     exact += character;
     at += length;

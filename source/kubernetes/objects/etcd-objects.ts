@@ -73,7 +73,7 @@ export class EtcdObjects implements ObjectSource {
     const ending = new AbortController();
     const signals = AbortSignal.any([ending.signal, ...(signal === undefined ? [] : [signal])]);
     try {
-      for (let next = pages.read(signals); ; ) {
+      for (let next = pages.read(signals); ;) {
         const { kvs, revision, total } = await next;
         const isLast = pages.isDone;
         if (!isLast) {

@@ -47,7 +47,7 @@ async function listRecords(
   const request = { keysOnly: true, serializable: true, limit: keysPerRequest, revision };
   for (const directory of recordDirectories) {
     const prefix = root + directory + fromBytes(Buffer.from(inside));
-    for (let from: ByteString | undefined = prefix; from !== undefined; ) {
+    for (let from: ByteString | undefined = prefix; from !== undefined;) {
       const keys = { key: toBytes(from), rangeEnd: toBytes(prefixEnd(prefix)) };
       const { header, kvs, more } = await kv.range({ ...request, ...keys }, { signal });
       request.revision ||= header?.revision ?? 0;

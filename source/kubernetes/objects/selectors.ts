@@ -81,7 +81,7 @@ export function parseLabelSelector(text: string): Selector {
  */
 export function parseLabelTest(text: string): LabelTest {
   const tests: LabelTest[] = [];
-  for (let rest = text.trim(); rest !== ''; ) {
+  for (let rest = text.trim(); rest !== '';) {
     const found = requirementPattern.exec(rest);
     if (found?.groups === undefined) {
       throw new SelectorError(

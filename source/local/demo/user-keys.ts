@@ -22,7 +22,7 @@ export async function readUserKeys(
   const own = Map.groupBy([...entries, ...rateLimits], ({ key }) => key);
   const userKeys = new Set<string>();
   let from: Uint8Array = allKeys.key;
-  for (let hasMore = true; hasMore; ) {
+  for (let hasMore = true; hasMore;) {
     const { kvs, more } = await client.kv.range({ ...allKeys, key: from, limit: pageKeys });
     for (const { key, value, lease } of kvs) {
       const name = Buffer.from(key).toString();

@@ -15,7 +15,7 @@ export async function shrink(program: Program, shows: Shows, tries: number): Pro
     return left >= 0 && (await shows(smaller));
   };
   let smallest = await withoutSteps(program, bounded);
-  for (let before = Number.POSITIVE_INFINITY; sizeOf(smallest) < before && left > 0; ) {
+  for (let before = Number.POSITIVE_INFINITY; sizeOf(smallest) < before && left > 0;) {
     before = sizeOf(smallest);
     smallest = await withSimplerSteps(smallest, bounded);
     smallest = await withoutSteps(smallest, bounded);
@@ -39,7 +39,7 @@ async function withoutSteps(program: Program, shows: Shows): Promise<Program> {
 async function withSimplerSteps(program: Program, shows: Shows): Promise<Program> {
   let smallest = program;
   for (let position = 0; position < smallest.length; position += 1) {
-    for (let found = true; found; ) {
+    for (let found = true; found;) {
       found = false;
       for (const step of simplerSteps(smallest[position])) {
         const smaller = smallest.with(position, step);

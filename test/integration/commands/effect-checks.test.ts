@@ -119,7 +119,7 @@ async function becomeTwin(stage: Stage, firstKey = 'other'): Promise<void> {
   await stage.etcd.removeData(0);
   await stage.etcd.restart();
   await eventuallySucceeds('the twin responds', stage.read);
-  for (let reached = await stage.put(firstKey, 'production'); reached <= revision; ) {
+  for (let reached = await stage.put(firstKey, 'production'); reached <= revision;) {
     reached = await raiseRevision(stage);
   }
 }

@@ -86,7 +86,7 @@ async function backUp(client: EtcdClient, saveSnapshot: (path: string) => Promis
   await eventually('the watch is at the end', () => events.at(-1)?.kv?.modRevision === newest);
   watch.cancel();
   const deltas: { name: string; first: number; last: number }[] = [];
-  for (let first = named + 1; first <= newest; ) {
+  for (let first = named + 1; first <= newest;) {
     const last = Math.min(newest, first + 2 + random.below(3));
     const suffix = suffixes[deltas.length % suffixes.length] ?? '';
     const seconds = fullSeconds + (deltas.length + 1) * deltaSeconds;

@@ -33,7 +33,7 @@ export async function sendHostileFrames(port: number, dice: Dice): Promise<void>
     socket.resume();
   }
   const bytes = hostileBytes(dice);
-  for (let at = 0; at < bytes.length && !socket.destroyed; ) {
+  for (let at = 0; at < bytes.length && !socket.destroyed;) {
     const end = at + 1 + dice.below(dice.chance(30) ? 12 : 4_000);
     socket.write(bytes.subarray(at, end));
     at = end;

@@ -168,10 +168,10 @@ export class Screen {
 
   /** Waits until all work that needs no time is done and drawn. */
   async settle(): Promise<void> {
-    for (let quiet = 0; quiet < settleTurns; ) {
+    for (let quiet = 0; quiet < settleTurns;) {
       quiet = (await takeTurn()) ? 0 : quiet + 1;
     }
-    for (let count = 0; count < checkTurnsMax && this.#isCheckingKubernetes(); ) {
+    for (let count = 0; count < checkTurnsMax && this.#isCheckingKubernetes();) {
       count += (await takeTurn()) ? 0 : 1;
     }
     await this.inspector.instance.waitUntilRenderFlush();

@@ -94,7 +94,7 @@ export const kmsKeyId = 'kek-1';
 export const kmsAnnotation = entry(4, 'version.kms.example.com', '1');
 
 function readField(message: Buffer, number: number): Buffer {
-  for (const scanner = new FieldScanner(message, 0, message.length); scanner.next(); ) {
+  for (const scanner = new FieldScanner(message, 0, message.length); scanner.next();) {
     if (scanner.number === number) {
       return message.subarray(scanner.start, scanner.end);
     }

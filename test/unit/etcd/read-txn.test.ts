@@ -9,7 +9,7 @@ const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toStrin
 
 async function* repeatEndlessly(head: string, piece: string) {
   yield Buffer.from(head);
-  for (const chunk = Buffer.from(piece.repeat(65_536 / piece.length)); ; ) {
+  for (const chunk = Buffer.from(piece.repeat(65_536 / piece.length)); ;) {
     yield chunk;
   }
 }

@@ -38,7 +38,7 @@ async function createHost(t: TestContext, files: Files) {
         await writeFile(`${root}/clock`, 'x');
         return (await lstat(`${root}/clock`)).ctimeMs;
       };
-      for (const before = await stamp(); (await stamp()) === before; ) {
+      for (const before = await stamp(); (await stamp()) === before;) {
         // The loop ends with the next tick of the kernel.
       }
       await rename(root + from, root + to);

@@ -20,7 +20,7 @@ export async function sendSnapshot(
   const file = await member.makeSnapshot();
   try {
     const hash = createHash('sha256');
-    for (let sent = 0; sent < file.sizeBytes && !client.isGone; ) {
+    for (let sent = 0; sent < file.sizeBytes && !client.isGone;) {
       const blob = await file.read(sent, chunkBytes);
       sent += blob.length;
       hash.update(blob);

@@ -30,7 +30,7 @@ export class Fields {
     }
     this.start = 0;
     this.end = 0;
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const tag = bytes[at] ?? 0;
       const last = Math.min(end - 1, at + varintBytesMax);
       let value = 0;

@@ -125,7 +125,7 @@ export class Segment {
     const cuts: RecordPlace[] = [];
     const step = bytes / cutsPerTail;
     unlessLost(() => {
-      for (let offset = frames.skip(this.#last.end, step); offset < offsetMax && frames.read(offset); ) {
+      for (let offset = frames.skip(this.#last.end, step); offset < offsetMax && frames.read(offset);) {
         cuts.push({ offset, end: frames.end, crc: frames.crc });
         offset = frames.skip(frames.end, step);
       }

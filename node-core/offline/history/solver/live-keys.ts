@@ -72,7 +72,7 @@ export async function readLiveKeys(
   names.keys.reserve(capacity);
   const keys = new KeyList(capacity);
   const seenAt = new NumberColumn(capacity);
-  for (let page: Promise<RangeResponse> | undefined = firstPage; page !== undefined; ) {
+  for (let page: Promise<RangeResponse> | undefined = firstPage; page !== undefined;) {
     const { header, kvs, more, count }: RangeResponse = await page;
     signal?.throwIfAborted();
     const last = kvs.at(-1);

@@ -45,7 +45,7 @@ export class PageCensus implements PageFile {
     this.#states = new Uint8Array(this.pageCount);
     this.#firstRows = new Uint32Array(this.pageCount + 1);
     const room = new Uint8Array(windowBytes);
-    for (let id = 0; id < this.pageCount; ) {
+    for (let id = 0; id < this.pageCount;) {
       onProgress(id / this.pageCount);
       const window = file.read(id * this.pageBytes, windowBytes, room);
       for (let at = 0; at < windowBytes && id < this.pageCount; at += this.pageBytes, id += 1) {

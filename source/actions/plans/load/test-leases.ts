@@ -68,7 +68,7 @@ export class TestLeases {
     readonly client: Pick<EtcdClient, 'lease'>;
     pause(ms: number): Promise<void>;
   }): Promise<void> {
-    for (let tries = 0; this.#left.length > 0 && tries < revokeTries; ) {
+    for (let tries = 0; this.#left.length > 0 && tries < revokeTries;) {
       const [id = 0n, ...others] = this.#left;
       try {
         await client.lease.revoke(id);

@@ -202,7 +202,7 @@ async function findSharedRevision(
 /** Lists the keys that were written last, newest first. */
 async function listNewest({ kv }: EtcdClient, signal: AbortSignal) {
   let newest: (KeyAt & { readonly modRevision: number })[] = [];
-  for (let from: Uint8Array | undefined = allKeys.key; from !== undefined; ) {
+  for (let from: Uint8Array | undefined = allKeys.key; from !== undefined;) {
     const request = { ...allKeys, key: from, limit: witnesses.pageKeys, keysOnly: true };
     const { kvs, more }: RangeResponse = await kv.range(request, { signal });
     newest = [

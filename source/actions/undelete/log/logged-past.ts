@@ -95,7 +95,7 @@ export class LoggedPast implements LoggedDeletions {
 
   async *#readPages(ranges: readonly Pick<RangeRequest, 'key' | 'rangeEnd'>[], after: number) {
     for (const range of ranges) {
-      for (let from: number | undefined = after + 1; from !== undefined; ) {
+      for (let from: number | undefined = after + 1; from !== undefined;) {
         const request = { ...range, fromRevision: from, toRevision: this.#newest, values: 'none' } as const;
         const page: ChangesPage = await this.past.read(
           (history, options) => history.changes(request, options),

@@ -143,7 +143,7 @@ async function awaitProof(session: RepairSession, journal: Journal, maySettle: b
   let apiWait = await awaitApiServer(session, line);
   line.announce('running triage again …');
   let endMs = io.now() + settleMs;
-  for (let isAnnounced = false; ; ) {
+  for (let isAnnounced = false; ;) {
     // A slow triage that began before the deadline may describe a state that has passed.
     const isLast = !maySettle || apiWait === 'blocked' || io.now() >= endMs;
     await starts.sample();

@@ -107,7 +107,7 @@ async function awaitServices(examine: () => Promise<Examined>, starts: StartWatc
   const { now, signal } = io;
   const onWait = announceOnce(new ProgressLine(io));
   const endMs = now() + startMaxMs;
-  for (let hasPassed = false; ; ) {
+  for (let hasPassed = false; ;) {
     await pause(pollMs, undefined, { signal });
     await starts.sample();
     const examined = await examine();

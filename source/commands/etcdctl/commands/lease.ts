@@ -62,7 +62,7 @@ export async function keepAlive(context: Context): Promise<void> {
     }
     return context.print(context.printer.leaseKeepAlive(first));
   }
-  for (let response = first; response.ttl > 0; ) {
+  for (let response = first; response.ttl > 0;) {
     await context.print(context.printer.leaseKeepAlive(response));
     const intervalMs = Math.min((response.ttl * 1_000) / 3, 2 ** 30);
     await sleep(intervalMs, undefined, { signal: context.io.signal });

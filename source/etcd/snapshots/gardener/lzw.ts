@@ -21,7 +21,7 @@ export class LzwError extends ExpectedError {
 export async function* decodeLzw(packed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
   const decoder = new Decoder();
   for await (const piece of packed) {
-    for (let offset = 0; offset < piece.length; ) {
+    for (let offset = 0; offset < piece.length;) {
       offset = decoder.decode(piece, offset);
       if (decoder.isFull) {
         yield decoder.takeOutput();

@@ -123,7 +123,7 @@ class EventSplitter {
 
   split(text: string): string[] {
     const events: string[] = [];
-    for (let at = 0; at < text.length; ) {
+    for (let at = 0; at < text.length;) {
       if (this.#depth === 0 && this.#readSeparator(text[at])) {
         at += 1;
         continue;

@@ -127,7 +127,7 @@ export class ListingRun {
   /** @returns the error that ended it; undefined if it read enough or was stopped. */
   async #readUntil(wanted: number, signal: AbortSignal): Promise<unknown> {
     try {
-      for (let children = 0; children < wanted && !this.#listing.done && !signal.aborted; ) {
+      for (let children = 0; children < wanted && !this.#listing.done && !signal.aborted;) {
         if (this.#ports.budget.waitMs > pacedMs) {
           this.#report({ kind: 'reading', isPaced: true });
         }

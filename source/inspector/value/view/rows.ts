@@ -210,7 +210,7 @@ export function documentRows(
   hits?: Hits,
 ): readonly DocumentRow[] {
   const rows: DocumentRow[] = [];
-  for (let at: ViewportPosition | undefined = place; at !== undefined && rows.length < view.rows; ) {
+  for (let at: ViewportPosition | undefined = place; at !== undefined && rows.length < view.rows;) {
     const next = nextRow(document, at, view);
     const isSelected = !isAfter(at, cursor) && (next === undefined || isAfter(next, cursor));
     rows.push({ place: at, row: rowAt(document, at, view, hits), isSelected });

@@ -41,7 +41,7 @@ async function searchBack(
   signal: AbortSignal | undefined,
 ): Promise<LogBracket> {
   let after = later;
-  for (let step = firstStep; ; ) {
+  for (let step = firstStep; ;) {
     const wanted = Math.max(1, later.revision - step);
     const { oldestRevision } = await past.reachBack(wanted, signal);
     const revision = Math.max(wanted, oldestRevision);

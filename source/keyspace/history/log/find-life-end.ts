@@ -46,7 +46,7 @@ async function readWindow(
 ): Promise<Omit<ChangesPage, 'nextRevision'>> {
   const keys = { key, rangeEnd: new Uint8Array() };
   const pages: ChangesPage[] = [];
-  for (let next: number | undefined = from; next !== undefined && next <= toRevision; ) {
+  for (let next: number | undefined = from; next !== undefined && next <= toRevision;) {
     const request = { ...keys, fromRevision: next, toRevision, values: 'none' } as const;
     const page: ChangesPage = await past.read(
       (history, options) => history.changes(request, options),

@@ -90,7 +90,7 @@ async function* readChunks(
   options: CallOptions | undefined,
 ): AsyncGenerator<RangeResponse, void> {
   const size = new ResponseSize(chunkKeysFirst, chunkKeysMax);
-  for (let rest = request; ; ) {
+  for (let rest = request; ;) {
     const chunk = await size.request(chunkKeysMax, (limit) =>
       readRange(past, { ...rest, limit }, refusal, options),
     );

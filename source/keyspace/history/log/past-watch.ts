@@ -115,7 +115,7 @@ class LogWatchReplay {
       }
       const ticks = await openTicks?.(signal);
       const bypasses = new BypassCheck(this.#past, signal);
-      for (let reading = this.#ask(next, toRevision, firstPageChanges); reading !== undefined; ) {
+      for (let reading = this.#ask(next, toRevision, firstPageChanges); reading !== undefined;) {
         const page: ChangesPage = await reading;
         if (page.isPartial === true) {
           onPartial?.();

@@ -36,7 +36,7 @@ export async function readGaps(
   }
   const tally = new GapTally();
   const { kv } = createPastClient(storedClient, openHistory, { onGaps: (gaps) => tally.add(gaps) });
-  for (let next: ByteString | undefined = from; next !== undefined; ) {
+  for (let next: ByteString | undefined = from; next !== undefined;) {
     const request = { ...first, key: rangeStart(next), rangeEnd: rangeEnd(to), limit: pageKeys };
     const { kvs, more } = await kv.range(request, { signal });
     const last = more ? kvs.at(-1) : undefined;

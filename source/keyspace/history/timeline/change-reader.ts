@@ -51,7 +51,7 @@ export class ChangeReader {
       return reading;
     };
     // The history's thread makes the next page while this one is used.
-    for (let reading = ask(range.fromRevision); reading !== undefined; ) {
+    for (let reading = ask(range.fromRevision); reading !== undefined;) {
       const page = await reading;
       reading = ask(page.nextRevision);
       yield page;

@@ -136,7 +136,7 @@ function parseV2(data: Buffer): Sealed | undefined {
 
 function createV2Request(data: Buffer): Uint8Array {
   const writer = newWriter().uint32(tagOf(2)).string(randomUUID());
-  for (const scanner = new FieldScanner(data, 0, data.length); scanner.next(); ) {
+  for (const scanner = new FieldScanner(data, 0, data.length); scanner.next();) {
     const number = requestFields.get(scanner.number);
     if (number !== undefined) {
       writer.uint32(tagOf(number)).bytes(data.subarray(scanner.start, scanner.end));

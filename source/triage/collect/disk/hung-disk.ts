@@ -76,7 +76,7 @@ export async function findStuckThread(
   }
   const blocked = await listBlocked(root, pid);
   waitingSinceMs = new Map(blocked.map(({ key }) => [key, waitingSinceMs.get(key) ?? clock.nowMs()]));
-  for (let left = blocked; left.length > 0; ) {
+  for (let left = blocked; left.length > 0;) {
     const stuck = left.find(({ key }) => clock.nowMs() - (waitingSinceMs.get(key) ?? Infinity) >= hangMs);
     if (stuck !== undefined) {
       return stuck.wait;

@@ -117,7 +117,7 @@ async function repeatReads(
 ): Promise<readonly TimedRead[]> {
   const reading = findVoters(evidence).map(async ({ id = 0n, endpoint }) => {
     const reads: TimedRead[] = [];
-    for (let passedMs = 0; passedMs < durationMs && !ports.signal.aborted; ) {
+    for (let passedMs = 0; passedMs < durationMs && !ports.signal.aborted;) {
       const atMs = ports.nowMs();
       const { known } = await captureResult(readWithQuorum(ports, { endpoint, anyCluster: true }));
       const latencyMs = Math.max(0, ports.nowMs() - atMs);

@@ -68,7 +68,7 @@ export class Agenda {
       return;
     }
     heap[0] = last;
-    for (let slot = 0; ; ) {
+    for (let slot = 0; ;) {
       const child = this.#earlierChild(slot);
       if (child === undefined || !this.#swapIfLater(slot, child)) {
         return;

@@ -21,7 +21,7 @@ export const listSegments = (directory: string): readonly string[] =>
 /** Lists the records of a sound segment. */
 export function readLogRecords(segment: Buffer): readonly LogRecord[] {
   const records: LogRecord[] = [];
-  for (let start = 0; start + 8 <= segment.length && segment.readUInt32LE(start) > 0; ) {
+  for (let start = 0; start + 8 <= segment.length && segment.readUInt32LE(start) > 0;) {
     const end = start + 8 + segment.readUInt32LE(start);
     records.push({ start, end, index: readEntryIndex(segment.subarray(start + 8, end)) });
     start = Math.ceil(end / 8) * 8;

@@ -281,7 +281,7 @@ class Play {
     }
     if (random.chance(50) || fault === 'compacted twin') {
       this.#steps.push('write past the old revision');
-      for (let reached = 0; reached <= revision; ) {
+      for (let reached = 0; reached <= revision;) {
         reached = await workload.write(`/${hiddenWord}/0`);
       }
     }

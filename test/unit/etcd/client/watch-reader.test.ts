@@ -48,7 +48,7 @@ async function readAll(messages: readonly Uint8Array[], parts: Partial<WatchRead
 function encodeBatches(events: readonly Event[], random: SeededRandom): readonly Uint8Array[] {
   const batchEvents = random.pick([1, 300, 5_000]);
   const messages: Uint8Array[] = [];
-  for (let start = 0; start < events.length; ) {
+  for (let start = 0; start < events.length;) {
     const end = Math.min(events.length, start + 1 + random.below(batchEvents));
     const isInsideRevision = events[end]?.kv?.modRevision === events[end - 1]?.kv?.modRevision;
     const fragment = isInsideRevision || (end < events.length && random.chance(20));

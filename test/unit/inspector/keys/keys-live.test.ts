@@ -19,7 +19,7 @@ interface Drawn {
 function scanned(cluster: VersionedCluster, separator = '/'): readonly Drawn[] {
   const counts = new Map<string, Drawn & { count: number }>();
   for (const [key, { modRevision }] of cluster.keys) {
-    for (let parent = ''; ; ) {
+    for (let parent = ''; ;) {
       const { path, directory } = childOf(parent, key, separator);
       if (!directory) {
         counts.set(`leaf ${parent} ${path}`, { parent, path, shows: `rev ${modRevision}`, count: 0 });

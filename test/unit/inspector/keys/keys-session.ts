@@ -61,7 +61,7 @@ export class KeysSession {
 
   /** Answers all requests and sends all changes, until nothing is left to do. */
   async settle(): Promise<void> {
-    for (let quiet = 0; quiet < 3; ) {
+    for (let quiet = 0; quiet < 3;) {
       await this.turns();
       this.advance(200);
       const isBusy = this.cluster.askedCount > 0 || this.cluster.untoldCount > 0;

@@ -106,7 +106,7 @@ async function assertListKeys(screen: Screen, name: string, isDialog: boolean): 
   /** Presses a key until the screen stays as it is, and returns the rows that were selected on the way. */
   const walk = async (key: string): Promise<readonly string[]> => {
     const rows = new Set([selectedText(screen, isDialog)]);
-    for (let before = ''; before !== screen.frame; ) {
+    for (let before = ''; before !== screen.frame;) {
       before = screen.frame;
       rows.add(await selectAfter(key));
     }

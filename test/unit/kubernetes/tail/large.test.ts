@@ -43,7 +43,7 @@ function countReads(model: TailModel): <Result>(steps: Steps<Result>) => [Result
     }
   }
   return (steps) => {
-    for (let most = 0; ; ) {
+    for (let most = 0; ;) {
       reads = 0;
       const next = steps.next();
       most = Math.max(most, reads);

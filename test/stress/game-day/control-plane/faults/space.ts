@@ -51,7 +51,7 @@ export const noSpace: ControlPlaneFault = {
   async cause({ master }) {
     const put = { key: encode('/filler'), value: encode(Buffer.alloc(2 ** 20)) };
     await master.waitFor('the alarm', async () => {
-      for (let isTaken = true; isTaken; ) {
+      for (let isTaken = true; isTaken;) {
         isTaken = (await master.gateway.call('kv/put', put)) !== undefined;
       }
       return (await probeWrite(master)).body.includes('database space exceeded');

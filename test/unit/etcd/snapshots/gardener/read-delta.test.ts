@@ -78,7 +78,7 @@ test('refuses events that a right hash covers, but etcd cannot have sent', async
 test('endless input is refused after a bounded part of it', async () => {
   const endless = function* (beginning: string, filler: string): Generator<Uint8Array> {
     yield Buffer.from(beginning);
-    for (const piece = Buffer.alloc(1 << 20, filler); ; ) {
+    for (const piece = Buffer.alloc(1 << 20, filler); ;) {
       yield piece;
     }
   };

@@ -15,7 +15,7 @@ test('a replayed history comes in pages of whole revisions, which together have 
     }),
   );
   const pages = [];
-  for (let fromRevision: number | undefined = 2; fromRevision !== undefined; ) {
+  for (let fromRevision: number | undefined = 2; fromRevision !== undefined;) {
     const page = collector.readPage({ ...allKeys, fromRevision, toRevision: 101, values: 'none' });
     pages.push(page.revisions.flatMap(({ changes }) => changes));
     fromRevision = page.nextRevision;

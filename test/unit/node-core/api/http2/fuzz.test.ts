@@ -55,7 +55,7 @@ test('no bytes make the server throw, hang, grow or answer wrongly framed', (t) 
     for (let flips = random.below(4); flips > 0 && random.chance(60); flips -= 1) {
       bytes[random.below(bytes.length)] = random.below(256);
     }
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const end = at + 1 + random.below(random.chance(50) ? 10 : 2_000);
       peer.connection.setBlocked(random.chance(30));
       peer.send(bytes.subarray(at, end));

@@ -23,7 +23,7 @@ export function scatterPages(database: Buffer, random: SeededRandom): Buffer {
   }
   const { pageBytes, highWater } = meta;
   const runs: { readonly id: number; readonly pages: number; readonly at: number }[] = [];
-  for (let id = 2; id < highWater; ) {
+  for (let id = 2; id < highWater;) {
     const pages = readPageHeader(database.subarray(id * pageBytes)).overflow + 1;
     runs.push({ id, pages, at: random.below(2 ** 30) });
     id += pages;

@@ -62,7 +62,7 @@ export interface Tally {
 async function readChanges(history: LogHistory, request: ChangesRequest) {
   const listed = new Map<number, LoggedRevision>();
   const holes = new Set<number>();
-  for (let from: number | undefined = request.fromRevision; from !== undefined; ) {
+  for (let from: number | undefined = request.fromRevision; from !== undefined;) {
     const page = await history.changes({ ...request, fromRevision: from });
     for (const one of page.revisions) {
       assert.ok(one.revision >= from && one.revision <= request.toRevision && !listed.has(one.revision));
@@ -137,7 +137,7 @@ export async function auditRange(
   },
 ): Promise<boolean> {
   let isExact = true;
-  for (let key: Uint8Array | undefined = request.key; key !== undefined; ) {
+  for (let key: Uint8Array | undefined = request.key; key !== undefined;) {
     const result = await history.range({ ...request, key });
     if (result === undefined) {
       return false;
