@@ -7,6 +7,7 @@ import type { CommandIo } from '../../../source/commands/shared/command.js';
 import { EtcdObjects } from '../../../source/kubernetes/objects/etcd-objects.js';
 import { TailSelection } from '../../../source/kubernetes/tail/selection.js';
 import { FakeClient } from '../../support/inspector/fake-client.js';
+import { readBuffered } from '../../support/read-buffered.js';
 import { objectsCluster } from '../inspector/objects/objects-cluster.js';
 import { settle } from '../kubernetes/tail/fake-objects.js';
 
@@ -40,5 +41,5 @@ test('a replay of pods ends at a break, and does not wait for a lost revision', 
   await settle();
   client.reset({ kind: 'broken', seenRevision: revision + 9, revision: 80 });
   assert.deepEqual([await running, replay.isComplete], [undefined, false]);
-  assert.match(String(stderr.read()), /went back from [\d,]+ to 80/u);
+  assert.match(String(readBuffered(stderr)), /went back from [\d,]+ to 80/u);
 });

@@ -6,6 +6,7 @@ import { createPrinter, writePrinted } from '../../../source/commands/kube/print
 import { readObject } from '../../../source/commands/kube/read-objects.js';
 import { type Invocation, UsageError } from '../../../source/commands/shared/command.js';
 import { KindCatalog } from '../../../source/kubernetes/objects/catalog.js';
+import { readBuffered } from '../../support/read-buffered.js';
 
 function print(template: string, kindName: string, data: object, isTTY: boolean): string {
   const flags = new Map([['output', `jsonpath=${template}`]]);
@@ -23,7 +24,7 @@ function print(template: string, kindName: string, data: object, isTTY: boolean)
   const printer = createPrinter(request.print, 'one', false);
   const stdout = Object.assign(new PassThrough(), { isTTY });
   void writePrinted(stdout, printer, printer.print([read]));
-  return String(stdout.read() ?? '');
+  return String(readBuffered(stdout));
 }
 
 test('a template gives a pipe the exact value, and a terminal no control character but line feeds', () => {

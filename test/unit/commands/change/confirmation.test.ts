@@ -15,6 +15,7 @@ import { confirmAndRunPlan } from '../../../../source/commands/change/run-mainte
 import type { Invocation } from '../../../../source/commands/shared/command.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
+import { readBuffered } from '../../../support/read-buffered.js';
 import { test } from '../../../support/untimed-test.js';
 import { createPorts, dataStep } from '../../actions/rescue/example-situations.js';
 
@@ -112,7 +113,7 @@ test("the prompt says that it asks for the cluster's name only if one of several
     };
     io.stdin.write(`${confirmation}\n`);
     await confirmPlan(plan as unknown as MaintenancePlan, io as unknown as Invocation['io']);
-    return String(io.stderr.read());
+    return String(readBuffered(io.stderr));
   };
   assert.match(await readPrompt('m1'), /cluster's name.*\nType m1 to confirm/u);
   assert.doesNotMatch(await readPrompt('m1', ['m1']), /cluster's name/u);

@@ -8,6 +8,7 @@ import { getCommand } from '../../../../source/commands/read/get.js';
 import { KeyPrinter } from '../../../../source/commands/read/get-printer.js';
 import { GapTally } from '../../../../source/keyspace/history/log/gap-tally.js';
 import { entry, field, stored } from '../../../support/kubernetes/wire-writer.js';
+import { readBuffered } from '../../../support/read-buffered.js';
 
 const pair = (key: string, value: string | Uint8Array): KeyValue => ({
   ...KeyValue.create(),
@@ -39,7 +40,7 @@ async function print(
   const printer = new KeyPrinter({ flags, io }, { gaps: new GapTally(), readJsonFields: async () => ({}) });
   await printer.printPage(kvs);
   await printer.end({ ...RangeResponse.create(), count: kvs.length });
-  return [stdout.read(), [...printer.remarks].join('\n')];
+  return [String(readBuffered(stdout)), [...printer.remarks].join('\n')];
 }
 
 const hidden = /hunter2|aHVudGVyMg/;
@@ -113,8 +114,8 @@ test('a person who pipes an object is told once how to decode it, and the pipe g
     const printer = new KeyPrinter({ flags, io }, { gaps: new GapTally(), readJsonFields: async () => ({}) });
     await printer.printPage([settings]);
     await printer.printPage([settings]);
-    assert.equal(String(stderr.read()).split('-w yaml').length - 1, notes);
+    assert.equal(String(readBuffered(stderr)).split('-w yaml').length - 1, notes);
     const line = `${Buffer.from(settings.value).toString(argv.length === 0 ? 'latin1' : 'hex')}\n`;
-    assert.equal(stdout.read().toString('latin1'), line.repeat(2));
+    assert.equal(readBuffered(stdout).toString('latin1'), line.repeat(2));
   }
 });

@@ -16,6 +16,7 @@ import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { FakeClock } from '../../../support/inspector/fake-clock.js';
 import { FakeTerminal } from '../../../support/inspector/fake-terminal.js';
 import { startMs } from '../../../support/inspector/harness.js';
+import { readBuffered } from '../../../support/read-buffered.js';
 
 const holdsTerminal = ({
   isAlternateScreen,
@@ -74,7 +75,7 @@ async function run(
   );
   assert.equal(exits, 1, 'whoever started it was told once');
   assert.deepEqual(host.eventNames(), [], 'nothing listens any more');
-  return { code, said: String(stderr.read() ?? '') };
+  return { code, said: String(readBuffered(stderr)) };
 }
 
 /** Like `run`, but calls `end` once the inspector has the terminal. */
@@ -144,7 +145,7 @@ describe('the terminal guard', () => {
     host.emit('exit');
     unguard();
     assert.deepEqual(modes, [false]);
-    assert.match(String(stdout.read() ?? written.join('')), /\x1b\[\?2004l\x1b\[\?1049l\x1b\[\?25h/);
+    assert.match(String(readBuffered(stdout)) || written.join(''), /\x1b\[\?2004l\x1b\[\?1049l\x1b\[\?25h/);
   });
 
   test('survives a terminal that is gone', () => {
