@@ -161,7 +161,9 @@ if (process.versions.node !== nodeVersion) {
   await buildProgram();
   process.exit(status);
 }
-const { id, bundled } = await buildProgram();
+// The build starts the program, which must accept this Node.
+const oldestNode = { __ETCDSCOPE_OLDEST_NODE__: JSON.stringify(nodeVersion) };
+const { id, bundled } = await buildProgram(oldestNode);
 rmSync(release, { recursive: true, force: true });
 mkdirSync(release);
 const work = mkdtempSync(path.join(tmpdir(), 'etcdscope-release-'));
@@ -171,7 +173,7 @@ try {
     outfile: main,
     format: 'cjs',
     define: {
-      __ETCDSCOPE_OLDEST_NODE__: JSON.stringify(nodeVersion),
+      ...oldestNode,
       __ETCDSCOPE_IS_ONE_FILE__: 'true',
       'import.meta.url': '"file:///etcdscope/etcdscope.mjs"',
     },

@@ -151,9 +151,10 @@ function identify(parts) {
 
 /**
  * Builds the folder `dist/` from scratch.
+ * @param define replaces constants of the entry
  * @returns the `id` of the build, which is part of the names in `dist/parts/`, and the `bundled` packages
  */
-export async function buildProgram() {
+export async function buildProgram(define = {}) {
   const { parts, metafiles } = await buildParts();
   const folder = path.join(root, 'dist');
   rmSync(folder, { recursive: true, force: true });
@@ -175,7 +176,7 @@ export async function buildProgram() {
     copyFileSync(file, path.join(folder, 'native', name));
   }
   const outfile = path.join(folder, 'etcdscope.mjs');
-  const { metafile } = await buildEntry(id, { outfile, banner });
+  const { metafile } = await buildEntry(id, { outfile, banner, define });
   chmodSync(outfile, 0o755);
   await writeStartCode(outfile, path.join(folder, 'parts'));
   writeMissingCode(parts.keys());
