@@ -68,7 +68,9 @@ async function judgeAbsence({ stage }: Case, machine: Machine, { title }: Triage
   if (!absence.test(title) || /\bclients?\b/u.test(title)) {
     return;
   }
-  const named = stage.machines.filter(({ host }) => mentions(title, host));
+  // A title can go on with a member that still hears from the absent member.
+  const [claim = title] = title.split(', but ');
+  const named = stage.machines.filter(({ host }) => mentions(claim, host));
   const others = (named.length > 0 ? named : stage.machines).filter((each) => each !== machine);
   for (const other of others) {
     if (await isAnswering(stage, machine, other)) {

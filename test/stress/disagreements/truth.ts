@@ -95,12 +95,15 @@ export function awaitWhole({ machines, third }: Stage, keys: Keys): Promise<bool
   return waitUntil(settleLimitMs, isWhole, 200);
 }
 
+/** The members of a new cluster start at different times. For this long, triage calls an absent member unknown. */
+const bootstrapMs = 10_000;
+
 /** Waits until the two other members work together, and the same paths of the odd member stay broken. */
 export async function awaitFault(
   { machines, odd, third }: Stage,
   keys: Keys,
 ): Promise<readonly BrokenPath[]> {
-  let hasTried = false;
+  let [hasTried, hasFailedStart] = [false, false];
   let [paths, sinceMs] = [listBrokenPaths(machines), performance.now()];
   const isSteady = (): boolean => {
     const now = listBrokenPaths(machines);
@@ -109,7 +112,9 @@ export async function awaitFault(
       [paths, sinceMs] = [now, performance.now()];
     }
     const isOnlyOdd = paths.every(({ caller, callee }) => caller === odd || callee === odd);
-    return paths.length > 0 && isOnlyOdd && performance.now() - sinceMs > stretch(steadyMs);
+    hasFailedStart ||= !isRunning(odd) && hasTried;
+    const lastingMs = Math.max(stretch(steadyMs), hasFailedStart ? bootstrapMs : 0);
+    return paths.length > 0 && isOnlyOdd && performance.now() - sinceMs > lastingMs;
   };
   if (!(await waitUntil(settleLimitMs, isSteady, 250))) {
     throw new Error(`the fault has not shown; broken paths: ${formatPaths(paths)}`);
