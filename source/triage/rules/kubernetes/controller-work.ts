@@ -165,7 +165,7 @@ function isTakingOver(program: string, evidence: KubernetesEvidence): boolean {
 const reportStarting = (program: string, observation: string): Verdict<Code> => ({
   ...reportUnknown(
     `whether ${program} works`,
-    `it or the API server has just started, and ${observation}`,
+    `${program} or the API server has just started, and ${observation}`,
     'check again in a minute',
   ),
   code: 'controller-starting',
@@ -178,7 +178,7 @@ const reportStarting = (program: string, observation: string): Verdict<Code> => 
 function judgeStart(evidence: KubernetesEvidence, step: PendingWork['step']): Verdict<Code> | undefined {
   const program = programs[step];
   if (isAwaitingLease(program, evidence)) {
-    return reportStarting(program, 'it does not hold its lease yet');
+    return reportStarting(program, `${program} does not hold its lease yet`);
   }
   const waiting = evidence.work?.items.filter((each) => each.step === step) ?? [];
   return waiting.length > 0 && findRecentStart(evidence, program) !== undefined
