@@ -20,6 +20,7 @@ import {
   type BusyKey,
   type DatabaseSize,
   hasLargeValues,
+  isStillWritten,
   isWrittenNow,
   ownCountKey,
   type RecentWrites,
@@ -148,13 +149,17 @@ export function hasNewWrites({ history }: ClusterEvidence, last: ClusterEvidence
   const [now, before] = [measureRecentGrowth(history), last && measureRecentGrowth(last.history)];
   const hasRisen = (of: 'revisionsPerSecond' | 'bytesPerSecond'): boolean =>
     now.ms >= rise.measuredMinMs && now[of] >= (before?.[of] ?? 0) * rise.factor + rise[of];
-  const isChanging = (busy: BusyKey): boolean =>
-    isWrittenNow(busy) || (busy.flip !== undefined && busy.watched?.writes !== 0);
+  const recent = findValue(last?.recentWrites);
+  const hasChangingKey = recent?.busyKeys.some(
+    (busy) =>
+      isWrittenNow(busy) ||
+      (busy.flip !== undefined && (busy.watched === undefined || isStillWritten(busy, recent))),
+  );
   return (
     hasRisen('revisionsPerSecond') ||
     hasRisen('bytesPerSecond') ||
     (last?.databaseSizes?.length ?? 0) > 0 ||
-    findValue(last?.recentWrites)?.busyKeys.some(isChanging) === true
+    hasChangingKey === true
   );
 }
 

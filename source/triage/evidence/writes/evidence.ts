@@ -59,6 +59,13 @@ const preciseMs = 10 * secondMs;
 
 export const isWrittenNow = ({ watched }: BusyKey): boolean => (watched?.writes ?? 0) >= watchedWritesMin;
 
+/** A fight has a write every two seconds. The rest is for the clock of an API server on another host. */
+const pauseMaxMs = 15 * secondMs;
+
+/** True if the key was written shortly before the replay, or after it. */
+export const isStillWritten = ({ stamped, watched }: BusyKey, { readAtMs }: RecentWrites): boolean =>
+  (watched?.writes ?? 0) > 0 || (stamped !== undefined && readAtMs - stamped.lastAtMs < pauseMaxMs);
+
 /**
  * Returns the count that gives the more precise rate. Undefined if the key has no timestamps and was not written during
  * the measurement.

@@ -16,6 +16,7 @@ import {
   type BusyKey,
   findWriteCount,
   hasLargeValues,
+  isStillWritten,
   isWrittenNow,
   notableHistoryBytes,
   type RecentWrites,
@@ -167,7 +168,7 @@ function reportFight(activity: Activity, { path, sides: [one, other] }: FlippedF
   const { busy } = activity;
   const place = path === '' ? busy.name : `${path} of ${busy.name}`;
   const hasTwoWriters = one.writer !== undefined && other.writer !== undefined && one.writer !== other.writer;
-  const isFighting = isFasterThan(activity, fightRate);
+  const isFighting = isFasterThan(activity, fightRate) && isStillWritten(busy, activity.recent);
   const values = `${path || 'the value'} alternates between ${describeSide(one, 'one value')} and ${describeSide(other, 'another value')}`;
   return {
     code: 'fighting-writers',

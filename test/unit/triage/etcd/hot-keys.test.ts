@@ -32,7 +32,11 @@ test('a fight is a remark once it is over, and when it is slow', () => {
     ...foughtOverObject,
     stamped: { writes: 749, ms, lastAtMs },
   });
-  assert.deepEqual(judgeKey(stamp(120_000, probedAtMs - 60_000)), ['warning fighting-writers']);
+  assert.deepEqual(judgeKey(stamp(120_000, probedAtMs - 4_000)), ['warning fighting-writers']);
+  const stale = stamp(120_000, probedAtMs - 81_000);
+  assert.deepEqual(judgeKey(stale), ['ok fighting-writers']);
+  const withLateClock = { ...stale, watched: { writes: 1, ms: 1_000 } };
+  assert.deepEqual(judgeKey(withLateClock), ['warning fighting-writers']);
   assert.deepEqual(judgeKey(stamp(120_000, probedAtMs - 3_600_000)), ['ok fighting-writers']);
   assert.deepEqual(judgeKey(stamp(86_400_000, probedAtMs)), ['ok fighting-writers']);
 });
