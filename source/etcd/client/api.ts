@@ -316,4 +316,9 @@ export interface EtcdClient {
 export interface MetricsCallOptions extends Pick<CallOptions, 'signal' | 'timeoutMs'> {
   /** Gets the header `Date` of the response: the member's clock, rounded down to a second, or NaN. */
   readonly onDate?: ((dateMs: number) => void) | undefined;
+  /** Gets this client's own refusals before the request and after the response. The page counts a number in between. */
+  readonly onOwnRefusals?: ((before: OwnRefusals, after: OwnRefusals) => void) | undefined;
 }
+
+/** The requests of one client that were refused, by the member's id and by gRPC code, such as `OutOfRange`. */
+export type OwnRefusals = ReadonlyMap<bigint, Readonly<Record<string, number>>>;

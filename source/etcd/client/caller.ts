@@ -6,7 +6,8 @@ import type { MethodDefinition } from '../../../proto/wire.js';
 import { debugLog } from '../../base/debug/debug-log.js';
 import { findCommonName } from '../../host/credentials/certificates.js';
 import type { UserCredentials } from '../connect/options.js';
-import type { CallOptions, Endpoint, Login } from './api.js';
+import { refusalCodes } from '../metrics/reading.js';
+import type { CallOptions, Endpoint, Login, OwnRefusals } from './api.js';
 import { type Attempt, attemptUnaryCall, callMetadata } from './attempt.js';
 import {
   blameEmptyFile,
@@ -99,6 +100,8 @@ const grantsLastMs = 5_000;
 export class Caller {
   readonly tokens: TokenSource;
   readonly continuity: Continuity;
+  /** Each refusal replaces the map. */
+  refusals: OwnRefusals = new Map();
   readonly #parts: CallerParts;
   readonly #check: ClusterCheck;
   /** The grants of the user that were read last. */
@@ -336,10 +339,21 @@ export class Caller {
       this.#check.checkResponse(at, response, state.options);
       return { response };
     } catch (error) {
+      this.#countRefusal(error, at);
       const failure = this.#readFailure(error, at.endpoint, policy, state);
       const cause = failure.remedy === 'renew-token' ? state.loginFailure : undefined;
       state.loginFailure = undefined;
       return { failure: cause ?? failure, token };
+    }
+  }
+
+  /** Other codes, such as `Unavailable`, may come from the transport, so that the member has not counted them. */
+  #countRefusal(error: unknown, at: ReadyEndpoint): void {
+    const code = isServiceError(error) ? refusalCodes.get(error.code) : undefined;
+    const id = this.#parts.identities.findKnownIdentity(at.client)?.memberId;
+    if (code !== undefined && id !== undefined) {
+      const counts = this.refusals.get(id);
+      this.refusals = new Map(this.refusals).set(id, { ...counts, [code]: (counts?.[code] ?? 0) + 1 });
     }
   }
 

@@ -197,8 +197,12 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
       const token = await caller.tokens.getToken(await pool.pick({ endpoint, signal }));
       return dialer.openBulkConnection(endpoint, token, signal);
     },
-    metricsPage: (url, { timeoutMs = commandTimeoutMs, ...options } = {}) =>
-      dialer.metricsPage(url, timeoutMs, options),
+    metricsPage: async (url, { timeoutMs = commandTimeoutMs, onOwnRefusals, ...options } = {}) => {
+      const before = caller.refusals;
+      const page = await dialer.metricsPage(url, timeoutMs, options);
+      onOwnRefusals?.(before, caller.refusals);
+      return page;
+    },
     confirmRead: (key, confirmOptions) =>
       confirmRead({ caller, pool, kv, environment, commandTimeoutMs }, key, confirmOptions),
     connectedSinceMs: (endpoint) => pool.connectedSinceMs(endpoint),

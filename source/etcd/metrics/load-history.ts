@@ -1,3 +1,5 @@
+import { sumOf } from '../../base/collections.js';
+import { omitOwnFailures } from './failure-codes.js';
 import { estimateQuantile, type Histogram, subtractHistogram } from './histogram.js';
 import { continues, type Load, measureLoad } from './load.js';
 import type { MetricsReading } from './reading.js';
@@ -9,6 +11,8 @@ export interface LoadSample {
   /** Undefined if the member was restarted or did not respond in the interval. */
   readonly figures: LoadFigures | undefined;
   readonly events: readonly LoadEvent[];
+  /** Set if it may include the reads with which the inspector starts. */
+  readonly isAtStart?: true;
 }
 
 export type LoadEvent = 'restart' | 'defragmentation' | 'compaction';
@@ -16,7 +20,10 @@ export type LoadEvent = 'restart' | 'defragmentation' | 'compaction';
 /** A figure is undefined if the server lacks the metric. Latencies are the p99, and 0 if nothing was timed. */
 export interface LoadFigures extends Load {
   readonly requests: number | undefined;
+  /** Unlike `calls`, `failures` and `codes` leave out this program's own requests. */
   readonly failures: number | undefined;
+  /** The failures by gRPC code. */
+  readonly codes?: ReadonlyMap<string, number>;
   readonly fsyncMs: number | undefined;
   readonly commitMs: number | undefined;
   /** To the slowest peer. etcd measures it only every few seconds, so it stays until the next measurement. */
@@ -33,11 +40,30 @@ const methodsMax = 64;
 const intervalMinMs = 1_000;
 /** Linux derives a start time from its boot time, which can move by a second when the clock is adjusted. */
 const startJitterMs = 1_000;
+/** The inspector reads the keys, the objects and the recent past within this time after its first reading. */
+const ownStartMs = 10_000;
+
+/**
+ * Leaves out the first samples if they have a higher load than all later samples, so that the inspector's own start
+ * is no graph's peak. A sample stays if it has an event, or if no measured sample follows it.
+ */
+export function omitOwnStart(samples: readonly LoadSample[]): readonly LoadSample[] {
+  const count = samples.findIndex(
+    ({ isAtStart, figures, events }, index) =>
+      !isAtStart || !figures || events.length > 0 || !samples[index + 1]?.figures,
+  );
+  const isPeak = ({ figures }: LoadSample): boolean =>
+    (['requests', 'clientSentBytes', 'cpuCores'] as const).some((field) =>
+      samples.slice(count).every((later) => (figures?.[field] ?? 0) > 1.1 * (later.figures?.[field] ?? 0)),
+    );
+  return samples.slice(samples.slice(0, count).findLastIndex(isPeak) + 1);
+}
 
 /** Keeps the last ten minutes of one member's load, also across its restarts. */
 export class LoadHistory {
   #samples: readonly LoadSample[] = [];
   #last: MetricsReading | undefined;
+  #firstReadMs: number | undefined;
   #isInterrupted = false;
 
   /** The oldest first. */
@@ -51,6 +77,7 @@ export class LoadHistory {
 
   addReading(reading: MetricsReading): void {
     const last = this.#last;
+    this.#firstReadMs ??= reading.atMs;
     if (last !== undefined) {
       if (Math.abs(reading.atMs - last.atMs) < intervalMinMs) {
         return;
@@ -74,7 +101,8 @@ export class LoadHistory {
     const fromMs = this.#samples.at(-1)?.toMs ?? this.#last?.atMs;
     if (fromMs !== undefined) {
       const kept = this.#samples.filter((sample) => toMs - sample.toMs < keptMs);
-      this.#samples = [...kept, { fromMs, toMs, figures, events }].slice(-samplesMax);
+      const start = fromMs - (this.#firstReadMs ?? fromMs) < ownStartMs && { isAtStart: true as const };
+      this.#samples = [...kept, { fromMs, toMs, figures, events, ...start }].slice(-samplesMax);
     }
   }
 }
@@ -93,11 +121,13 @@ function measureFigures(
     ({ id, roundTrip }) =>
       measureP99(earlier.peers.find((peer) => peer.id === id)?.roundTrip, roundTrip) ?? [],
   );
+  const codes = omitOwnFailures(load, earlier, later);
   return {
     ...load,
     calls: calls && new Map(calls.slice(0, methodsMax)),
     requests: calls?.reduce((sum, [, { requests }]) => sum + requests, 0),
-    failures: calls?.reduce((sum, [, { failures }]) => sum + failures, 0),
+    failures: calls && sumOf([...codes.values()], (rate) => rate),
+    codes,
     fsyncMs: measureP99(earlier.walFsync, later.walFsync),
     commitMs: measureP99(earlier.backendCommit, later.backendCommit),
     roundTripMs: Math.max(0, ...roundTrips) || previous?.roundTripMs,

@@ -30,6 +30,8 @@ export interface MetricsReading extends Omit<SingleValues, 'keys'> {
   readonly quota: number | undefined;
   /** By gRPC method, such as `Range`. Methods that were never called are left out. */
   readonly calls: ReadonlyMap<string, CallCounts> | undefined;
+  /** The failures of `calls` that were this program's, by gRPC code: the counts just before and just after the page. */
+  readonly ownRefusals?: Readonly<Record<'before' | 'after', Readonly<Record<string, number>> | undefined>>;
   /** The sums over all peers. */
   readonly peerSentBytes: number | undefined;
   readonly peerReceivedBytes: number | undefined;
@@ -152,18 +154,19 @@ export function readMetricsPage(page: string, atMs: number): MetricsReading | un
 const sumValues = (all: readonly Series[] | undefined): number | undefined =>
   finite(all?.reduce((sum, { value }) => sum + value, 0));
 
-const refusalCodes = [
-  'Unauthenticated',
-  'PermissionDenied',
-  'InvalidArgument',
-  'OutOfRange',
-  'FailedPrecondition',
-];
+/** The gRPC codes with which a member refuses a request, by their numbers. */
+export const refusalCodes: ReadonlyMap<number, string> = new Map([
+  [3, 'InvalidArgument'],
+  [7, 'PermissionDenied'],
+  [9, 'FailedPrecondition'],
+  [11, 'OutOfRange'],
+  [16, 'Unauthenticated'],
+]);
 
 /** A stream ends with an error whenever its client leaves, so only unary calls and refused reads count. */
 const isFailure = ({ labels }: Series): boolean =>
   labels.get('grpc_method') === 'RangeStream'
-    ? refusalCodes.includes(labels.get('grpc_code') ?? '')
+    ? refusalCodes.values().some((code) => code === labels.get('grpc_code'))
     : labels.get('grpc_code') !== 'OK' && labels.get('grpc_type') === 'unary';
 
 /** A substring keeps its whole page in memory, and readings are kept for minutes. */

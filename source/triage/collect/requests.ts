@@ -1,4 +1,4 @@
-import type { EtcdClient } from '../../etcd/client/api.js';
+import type { EtcdClient, OwnRefusals } from '../../etcd/client/api.js';
 import { captureResult, responseTimeoutMs } from '../../etcd/client/capture-result.js';
 import { type MetricsReading, readMetricsPage } from '../../etcd/metrics/reading.js';
 import { buildProbeFailure, type ProbeResult } from '../../host/probe-result.js';
@@ -99,10 +99,16 @@ export async function requestMetrics(
     const [leastMs, mostMs] = [dateMs - nowMs(), dateMs + 1_000 - sentMs];
     clockAheadMs = leastMs > 0 || mostMs < 0 ? (leastMs + mostMs) / 2 : undefined;
   };
-  const page = await captureResult(client.metricsPage(url, { timeoutMs, signal, onDate }));
+  let own: readonly OwnRefusals[] = [];
+  const onOwnRefusals = (...both: readonly OwnRefusals[]): void => {
+    own = both;
+  };
+  const page = await captureResult(client.metricsPage(url, { timeoutMs, signal, onDate, onOwnRefusals }));
   if (!page.known) {
     return page;
   }
   const reading = readMetricsPage(page.value, nowMs());
-  return { known: true, value: reading && clockAheadMs ? { ...reading, clockAheadMs } : reading };
+  const [before, after] = own.map((refusals) => refusals.get(reading?.memberId ?? 0n));
+  const added = { ...(clockAheadMs && { clockAheadMs }), ...(after && { ownRefusals: { before, after } }) };
+  return { known: true, value: reading && { ...reading, ...added } };
 }

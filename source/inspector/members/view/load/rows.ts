@@ -6,7 +6,7 @@ import type { Row, Span, Tone } from '../../../../base/text/row.js';
 import { cutRow, joinSpans, rowWidth, span } from '../../../../base/text/rows.js';
 import { severitySign } from '../../../../base/text/severity-sign.js';
 import { describeFailures } from '../../../../etcd/metrics/failure-codes.js';
-import type { LoadEvent, LoadFigures } from '../../../../etcd/metrics/load-history.js';
+import { type LoadEvent, type LoadFigures, omitOwnStart } from '../../../../etcd/metrics/load-history.js';
 import { findFailure } from '../../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../triage/evidence/cluster/evidence.js';
 import { isMeasurable } from '../../../../triage/evidence/cluster/measured-members.js';
@@ -41,7 +41,8 @@ interface Widths {
 }
 
 export function loadRows(evidence: ClusterEvidence, member: MemberEvidence, size: PaneSize): readonly Row[] {
-  const { loadSamples: samples = [], metrics } = member;
+  const { loadSamples = [], metrics } = member;
+  const samples = omitOwnStart(loadSamples);
   const title = `Load of ${memberLabel(member)}`;
   if (evidence.isProxied === true || size.rows <= 0) {
     return [];

@@ -3,6 +3,7 @@ import { fit, fitRight } from '../../../../base/text/cells.js';
 import { byteSize, formatNumber, percent, perSecond, unknownText } from '../../../../base/text/quantities.js';
 import { span } from '../../../../base/text/rows.js';
 import { describeFailures } from '../../../../etcd/metrics/failure-codes.js';
+import { omitOwnStart } from '../../../../etcd/metrics/load-history.js';
 import type { MemberEvidence } from '../../../../triage/evidence/cluster/evidence.js';
 import { isMeasurable } from '../../../../triage/evidence/cluster/measured-members.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
@@ -43,9 +44,9 @@ export function loadTile({ evidence, file }: OverviewState, room: ScreenRoom): T
   }
   const columns = room.columns - labelWidth - figureWidth;
   // A member that joined later has fewer samples.
-  const histories = measured.map(({ loadSamples }) =>
-    Array.from({ length: columns }, (_, at) => loadSamples?.at(at - columns)?.figures),
-  );
+  const histories = measured
+    .map(({ loadSamples = [] }) => omitOwnStart(loadSamples))
+    .map((samples) => Array.from({ length: columns }, (_, at) => samples.at(at - columns)?.figures));
   // The writes have a value for each probe, so their graph gets most rows.
   const lowHeight = room.rows >= 3 * graphs.length ? 3 : room.rows >= 2 * graphs.length ? 2 : 1;
   const items = graphs.slice(0, room.rows).map(({ label, field, scaleMin, format }, index) => {
