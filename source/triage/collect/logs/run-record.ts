@@ -152,7 +152,7 @@ const electionMaxMs = 5_000;
  * Reads from Raft's lines which leaders a member has seen.
  * @param endMs the last sign of the run
  */
-function readLeaderLines(
+export function readLeaderLines(
   entries: readonly Entry[],
   endMs: number,
 ): Pick<RecordedRun, 'memberId' | 'leaders'> {

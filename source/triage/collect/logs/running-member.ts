@@ -22,6 +22,7 @@ import { readLoggedLosses, showsWipe } from './manager-log.js';
 import { listLoggedRefusals } from './refusals.js';
 import { findRepeatedError } from './repeated-error.js';
 import { findOpenDefragmentation, listDefragmentations } from './slow/defragmentations.js';
+import { listLeaderlessTimes } from './slow/leaderless-times.js';
 import { parseSlowLine } from './slow/slow-line.js';
 import { sumUpSlowRequests } from './slow/slow-requests.js';
 
@@ -76,7 +77,7 @@ export async function readLogEvidence(
       .map(describeRun),
     oomKill: kill?.cause?.evidence,
     restarts: areLogsRemoved && ofPod.every(hasFailed) ? last.restarts : undefined,
-    slowRequests: sumUpSlowRequests(last.source, recent),
+    slowRequests: sumUpSlowRequests(last.source, recent, listLeaderlessTimes(last.entries, nowMs)),
     stalledSyncsMs: listSyncsMs(minuteMs),
     earlierSyncsMs: listSyncsMs(stallWindowMs),
     repeatedError: findRepeatedError(recent, nowMs),

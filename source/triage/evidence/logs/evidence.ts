@@ -116,12 +116,20 @@ export type Delay = 'disk' | 'agreement' | 'size' | 'lease' | 'authentication' |
 
 export interface SlowRequests {
   readonly source: string;
-  /** By their total time, the largest first. */
+  /** By their total time, the largest first. They lack the requests of `inOutages`, and so may be empty. */
   readonly groups: readonly SlowGroup[];
   /** The requests that took `verySlowMs` or longer, and the number of different minutes in which they ended. */
   readonly verySlow: { readonly count: number; readonly minutes: number };
   /** The durations of WAL syncs that took over a second. */
   readonly syncsMs: readonly number[];
+  /** The requests that an outage has delayed, and those outages. Undefined without such requests. */
+  readonly inOutages?: { readonly count: number; readonly times: readonly LeaderlessTime[] } | undefined;
+}
+
+/** Wall times. It ends at the reading of the log if the member still has no leader. */
+export interface LeaderlessTime {
+  readonly fromMs: number;
+  readonly toMs: number;
 }
 
 /** Slow requests of one kind, prefix and delay. */

@@ -2,6 +2,7 @@ import { sumOf } from '../../../base/collections.js';
 import {
   byteSize,
   duration,
+  formatAge,
   formatCount,
   formatNumber,
   minuteMs,
@@ -24,9 +25,10 @@ import {
   slowWindowMs,
 } from '../../evidence/logs/evidence.js';
 import { describeUnmeasuredHosts } from '../load/culprits.js';
-import { defineRule, type Verdict } from '../rule.js';
+import { defineRule, reportOk, type Verdict } from '../rule.js';
 
 const groupsShown = 3;
+const requestsMin = 5;
 
 const delays: Readonly<Record<Delay, { readonly name: string; readonly next: Text }>> = {
   disk: {
@@ -65,7 +67,8 @@ export const slowRequestsRule = defineRule(
   'slow-requests',
   'latency',
   ['slow-requests-logged'],
-  (evidence: ClusterEvidence) => judgeDefragmentations(evidence) ?? judgeSlowRequests(evidence),
+  (evidence: ClusterEvidence) =>
+    judgeDefragmentations(evidence) ?? [...judgeSlowRequests(evidence), ...reportOutageRequests(evidence)],
   { all: ['follows-slowness'] },
 );
 
@@ -121,7 +124,7 @@ function judgeSlowRequests(evidence: ClusterEvidence): readonly Verdict<'slow-re
   }
   const { groups, verySlow } = slow;
   const count = sumOf(groups, (group) => group.count);
-  if (count < 5 && verySlow.count === 0) {
+  if (count < requestsMin && verySlow.count === 0) {
     return [];
   }
   const timeOf = (delay: Delay): number =>
@@ -151,6 +154,28 @@ function judgeSlowRequests(evidence: ClusterEvidence): readonly Verdict<'slow-re
         costly === undefined || costly.delay === main
           ? delay.next
           : message`${delays[costly.delay].next}. If that does not help, ${delay.next}`,
+    },
+  ];
+}
+
+/** The remark has no code, so that no cause of slowness is taken for its cause. */
+function reportOutageRequests(evidence: ClusterEvidence): readonly Verdict<'slow-requests-logged'>[] {
+  const member = findServingOnHost(evidence);
+  const { count = 0, times = [] } = findValue(findLocal(evidence)?.log)?.slowRequests?.inOutages ?? {};
+  if (member === undefined || count < requestsMin) {
+    return [];
+  }
+  const name = memberLabel(member);
+  return [
+    {
+      ...reportOk(`${formatCount(count, 'request')} on ${name} waited because of an outage`, name),
+      why: 'requests wait while a member has no leader, and while it catches up afterwards',
+      evidence: times
+        .slice(-groupsShown)
+        .map(
+          ({ fromMs, toMs }) =>
+            `${name} had no leader for ${duration(toMs - fromMs)}, from ${formatAge(Math.max(0, evidence.probedAtMs - fromMs))} ago`,
+        ),
     },
   ];
 }

@@ -6,6 +6,7 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import type { Entry } from '../../../../host/logs/entry.js';
 import {
   type Delay,
+  type LeaderlessTime,
   largeResponseBytes,
   type SlowGroup,
   type SlowRequests,
@@ -20,24 +21,42 @@ const slackMs = 1_500;
 /** True for this program's own request that counts keys. Go escapes the zero byte of its key in two ways. */
 const isOwnCount = ({ key }: SlowLine): boolean => key?.replace(/\\[0x]00/gu, '\0') === ownCountKey;
 
-export function sumUpSlowRequests(source: string, entries: readonly Entry[]): SlowRequests | undefined {
+/** A member notices a lost leader late. After an outage, it catches up while all its clients reconnect. */
+const outageMarginMs = { before: 3_000, after: 30_000 };
+
+export function sumUpSlowRequests(
+  source: string,
+  entries: readonly Entry[],
+  outages: readonly LeaderlessTime[] = [],
+): SlowRequests | undefined {
   const lines = entries.flatMap((entry) => parseSlowLine(entry) ?? []).filter((line) => !isOwnCount(line));
   const syncs = lines.filter(({ kind }) => kind === 'sync').slice(-1_000);
-  const requests = joinLines(lines.filter(({ kind }) => kind !== 'sync')).map((request) => ({
+  const all = joinLines(lines.filter(({ kind }) => kind !== 'sync')).map((request) => ({
     ...request,
     name: [request.operation ?? 'request', findPrefix(request)].join(' ').trim(),
     delay: findDelay(request, syncs),
   }));
+  // A stalled disk can be the cause of an outage.
+  const findOutage = ({ delay, endMs, tookMs }: (typeof all)[number]) =>
+    outages.find(
+      ({ fromMs, toMs }) =>
+        delay !== 'disk' &&
+        endMs >= fromMs - outageMarginMs.before &&
+        endMs - tookMs <= toMs + outageMarginMs.after,
+    );
+  const requests = all.filter((request) => findOutage(request) === undefined);
+  const times = [...new Set(all.flatMap((request) => findOutage(request) ?? []))];
   const groups = [...Map.groupBy(requests, ({ name, delay }) => `${delay} ${name}`).values()].flatMap(sumUp);
   const verySlow = requests.filter(({ tookMs }) => tookMs >= verySlowMs);
   const minutes = new Set(verySlow.map(({ endMs }) => Math.floor(endMs / minuteMs))).size;
-  return groups.length === 0
+  return all.length === 0
     ? undefined
     : {
         source: safeText(source),
         groups: groups.toSorted((one, other) => other.totalMs - one.totalMs),
         verySlow: { count: verySlow.length, minutes },
         syncsMs: syncs.map(({ tookMs }) => tookMs),
+        ...(times.length > 0 && { inOutages: { count: all.length - requests.length, times } }),
       };
 }
 

@@ -1,0 +1,42 @@
+import { parseHexId } from '../../../../../node-core/shared/hex-id.js';
+import type { Entry } from '../../../../host/logs/entry.js';
+import type { LeaderlessTime } from '../../../evidence/logs/evidence.js';
+import { readLeaderLines } from '../run-record.js';
+
+/** An election takes a second or two, also if a slow disk has caused it. */
+const outageMinMs = 10_000;
+/** A member notices a dead connection after 5 s. */
+const noticeMs = 10_000;
+
+/**
+ * Lists the times of one run in which an outage left the member without a leader: its own start, a lost quorum, and the
+ * election after the leader went down. Other elections are left out, because they may be symptoms of slowness.
+ */
+export function listLeaderlessTimes(entries: readonly Entry[], nowMs: number): readonly LeaderlessTime[] {
+  const raftLines = entries.filter(({ message }) => message.includes('raft.node: '));
+  const { leaders } = readLeaderLines(raftLines, nowMs);
+  const [first] = leaders;
+  if (first === undefined) {
+    return [];
+  }
+  const losses = entries.flatMap(parseLoss);
+  const afterLeaders = leaders.flatMap(({ id, toMs: fromMs }, index) => {
+    const toMs = leaders[index + 1]?.fromMs ?? nowMs;
+    const hasLeaderFailed = losses.some((loss) => loss.id === id && Math.abs(loss.atMs - fromMs) <= noticeMs);
+    return fromMs < nowMs && (hasLeaderFailed || toMs - fromMs >= outageMinMs) ? { fromMs, toMs } : [];
+  });
+  // Raft logs "elected leader" only if the member had no leader. The log may also begin in the middle of a term.
+  const startMs = entries.find(({ atMs }) => atMs !== undefined)?.atMs ?? first.fromMs;
+  const atStart = raftLines[0]?.message.includes(' elected leader ')
+    ? [{ fromMs: startMs, toMs: first.fromMs }]
+    : [];
+  return [...atStart, ...afterLeaders];
+}
+
+/** The id is in the message in capnslog's format, and in a field in zap's format. */
+function parseLoss({ message, fields, atMs }: Entry) {
+  const match = /^peer (?:([\da-f]+) )?became inactive/u.exec(message);
+  return match === null || atMs === undefined
+    ? []
+    : { id: parseHexId(match[1] ?? String(fields?.['peer-id'])), atMs };
+}
