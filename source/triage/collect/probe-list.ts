@@ -7,6 +7,7 @@ import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
 import { findLocal } from '../evidence/host/own-member.js';
 import { diskWindowMs, showsSlowness } from '../evidence/load/plan-measurement.js';
 import { findPacketLoss } from '../evidence/load/read-stalls.js';
+import { needsReadSeries } from '../evidence/load/round-trips.js';
 import { readFromEachMember } from './cluster/member-reads.js';
 import type { MetricsReader } from './cluster/metrics-reader.js';
 import { type ProbeFields, probeEachInstallation } from './host/each-installation.js';
@@ -137,7 +138,10 @@ export const probes: readonly Probe[] = [
     // Only another series ends the finding, because most single reads are fast.
     pace(evidence, last, { ageMs }) {
       const wasLossy = last !== undefined && findPacketLoss(last) !== undefined;
-      const isDue = wasLossy ? ageMs >= 30 * secondMs : ageMs >= minuteMs && hasSlowRead(evidence);
+      const isDue =
+        wasLossy || needsReadSeries(evidence)
+          ? ageMs >= 30 * secondMs
+          : ageMs >= minuteMs && hasSlowRead(evidence);
       return { isValid: ageMs < minuteMs, isDue };
     },
   },

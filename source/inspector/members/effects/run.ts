@@ -145,7 +145,7 @@ async function observe(
   }
   const awaited = probes.filter(({ pace }) => previous !== undefined && pace === undefined);
   const results = awaited.map((probe) => read(probe, probed, isFresh ? undefined : previous));
-  let evidence = addResults(probed, await Promise.all(results));
+  let evidence = addResults({ ...probed, isRepeated: true }, await Promise.all(results));
   // A file that is shown in place of a cluster has no host to read.
   if (services.readHost !== undefined) {
     evidence = await local.add(evidence);

@@ -1,6 +1,7 @@
 import {
   byteSize,
   duration,
+  formatAge,
   formatNumber,
   percent,
   shortDuration,
@@ -15,7 +16,7 @@ import type {
   MemberEvidence,
   MemberStatus,
 } from '../../../triage/evidence/cluster/evidence.js';
-import { chooseFigures } from '../../../triage/evidence/cluster/measured-members.js';
+import { type CurrentFigures, chooseFigures } from '../../../triage/evidence/cluster/measured-members.js';
 import {
   type Difference,
   findSettingValue,
@@ -32,6 +33,7 @@ import {
   memberLabel,
 } from '../../../triage/evidence/cluster/responding-members.js';
 import { measureQuotaUse } from '../../../triage/evidence/cluster/storage.js';
+import { roundTripGuidanceMs } from '../../../triage/evidence/load/slow-reads.js';
 import type { Finding } from '../../../triage/result/finding.js';
 import { memberSeverity } from '../../../triage/result/member-severity.js';
 import { type Column, columnWidth } from '../../components/table.js';
@@ -78,7 +80,12 @@ const columnsByWorth: readonly MemberColumn[] = [
   createStatusColumn('LATENCY', 7, ({ latencyMs }) => duration(latencyMs)),
   createTimingColumn('FSYNC', 6, ({ walFsync }) => [walFsync]),
   createTimingColumn('COMMIT', 6, ({ backendCommit }) => [backendCommit]),
-  createTimingColumn('ROUND TRIP', 10, ({ peers }) => peers.map(({ roundTrip }) => roundTrip)),
+  createTimingColumn(
+    'ROUND TRIP',
+    10,
+    ({ peers }) => peers.map(({ roundTrip }) => roundTrip),
+    roundTripGuidanceMs,
+  ),
   { ...createStatusColumn('TERM', 6, ({ term }) => formatNumber(term)), marksChange: true },
   createStatusColumn('INDEX', 13, ({ raftIndex }) => formatNumber(raftIndex)),
   createStatusColumn('APPLIED', 13, ({ appliedIndex }) => formatNumber(appliedIndex)),
@@ -152,7 +159,9 @@ function cellOf(column: MemberColumn, member: MemberEvidence, evidence: ClusterE
 function columnsFor(room: number, evidence: ClusterEvidence): readonly MemberColumn[] {
   const fitting: MemberColumn[] = [];
   let left = room;
-  const usual = columnsByWorth.filter((each) => hasFigures(each, evidence));
+  const usual = columnsByWorth
+    .filter((each) => hasFigures(each, evidence))
+    .map((each) => fitPeriods(each, evidence));
   // A difference matters more than any figure, and less than the role.
   for (const column of usual.toSpliced(1, 0, ...listDifferences(evidence).flatMap(createSettingColumn))) {
     left -= column.width + columnGap;
@@ -190,26 +199,44 @@ function createStatusColumn(
   return { heading, width, align: 'right', cell: (_, status) => (status ? span(format(status)) : nothing) };
 }
 
-/** A p99 from the metrics, on the slowest path. */
-function createTimingColumn(heading: string, width: number, timing: ListTimings): MemberColumn {
-  return { heading, width, align: 'right', timing, cell: (member) => timingCell(member, timing) };
+/**
+ * A p99 from the metrics, on the slowest path.
+ * @param usualMs a longer time names its period, because it may be from an outage that is over
+ */
+function createTimingColumn(
+  heading: string,
+  width: number,
+  timing: ListTimings,
+  usualMs = Infinity,
+): MemberColumn {
+  return { heading, width, align: 'right', timing, cell: (member) => timingCell(member, timing, usualMs) };
+}
+
+function fitPeriods(column: MemberColumn, evidence: ClusterEvidence): MemberColumn {
+  const texts = column.timing ? evidence.members.map((member) => cellOf(column, member, evidence).text) : [];
+  return { ...column, width: Math.max(column.width, ...texts.map(({ length }) => length)) };
 }
 
 function hasFigures({ timing }: MemberColumn, evidence: ClusterEvidence): boolean {
   return (
     timing === undefined ||
-    evidence.members.some(({ metrics }) => metrics.known && slowestMs(metrics.value, timing) !== undefined)
+    evidence.members.some(({ metrics }) => metrics.known && findSlowest(metrics.value, timing) !== undefined)
   );
 }
 
-function slowestMs(metrics: MemberMetrics, timing: ListTimings): number | undefined {
-  const times = timing(metrics).flatMap((each) => chooseFigures(metrics, each)?.p99Ms ?? []);
-  return times.length === 0 ? undefined : Math.max(...times);
-}
+const findSlowest = (metrics: MemberMetrics, timing: ListTimings): CurrentFigures | undefined =>
+  timing(metrics)
+    .flatMap((each) => chooseFigures(metrics, each) ?? [])
+    .toSorted((one, other) => other.p99Ms - one.p99Ms)[0];
 
-function timingCell({ metrics }: MemberEvidence, timing: ListTimings): Span {
-  const ms = metrics.known ? slowestMs(metrics.value, timing) : undefined;
-  return ms === undefined ? nothing : span(shortDuration(ms));
+function timingCell({ metrics }: MemberEvidence, timing: ListTimings, usualMs: number): Span {
+  const slowest = metrics.known ? findSlowest(metrics.value, timing) : undefined;
+  if (!metrics.known || slowest === undefined) {
+    return nothing;
+  }
+  const periodMs = slowest.period === 'recent' ? metrics.value.recentMs : metrics.value.uptimeMs;
+  const period = periodMs === undefined ? 'since start' : `last ${formatAge(periodMs)}`;
+  return span(`${shortDuration(slowest.p99Ms)}${slowest.p99Ms > usualMs ? ` (${period})` : ''}`);
 }
 
 function nameCell(member: MemberEvidence, findings: readonly Finding[]): Span {

@@ -5,12 +5,14 @@ import { findVoters, listStatuses } from '../../evidence/cluster/responding-memb
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import {
   canCompareVoters,
+  canMeasureReads,
   findPacketLoss,
   isWorthContinuing,
   listSlowReads,
   stallMinMs,
   suggestsLoss,
 } from '../../evidence/load/read-stalls.js';
+import { needsReadSeries } from '../../evidence/load/round-trips.js';
 import type { LatencyRound, ReadSeries, TimedRead, TimedRequest } from '../../evidence/load/stalls.js';
 import { readWithQuorum } from '../cluster/read-status.js';
 import type { WritePorts } from '../writes/recent-writes.js';
@@ -22,21 +24,13 @@ const sampleMs = 900;
 const stepMs = 2_000;
 const stepsMax = 5;
 
-/** etcd counts a refused read as a client's error, so a user who may not read gets no series. */
-function canMeasure(evidence: ClusterEvidence): boolean {
-  const { quorumRead } = evidence;
-  return (
-    canCompareVoters(evidence) &&
-    listStatuses(evidence).every(({ leader }) => leader !== undefined) &&
-    (quorumRead.known ? quorumRead.value.revision !== undefined : quorumRead.why.reason === 'timeout')
-  );
-}
-
 /** True if the linearizable read of a probe took much longer than each status. */
 export function hasSlowRead(evidence: ClusterEvidence): boolean {
   const statusMs = Math.max(...listStatuses(evidence).map(({ latencyMs }) => latencyMs));
   const readMs = findValue(evidence.quorumRead)?.latencyMs ?? Infinity;
-  return canMeasure(evidence) && (evidence.hasReadTimeout === true || readMs >= 2 * statusMs + stallMinMs);
+  return (
+    canMeasureReads(evidence) && (evidence.hasReadTimeout === true || readMs >= 2 * statusMs + stallMinMs)
+  );
 }
 
 /**
@@ -48,23 +42,26 @@ export async function sampleReads(
   first: ClusterEvidence,
   measured: Promise<ClusterEvidence>,
 ): Promise<boolean> {
-  const reads = canMeasure(first) ? await repeatReads(ports, first, sampleMs) : [];
+  const reads = canMeasureReads(first) ? await repeatReads(ports, first, sampleMs) : [];
   const readTraffic = listSlowReads({ reads }).length > 0 ? await startPeerTraffic(ports, first) : undefined;
   const traffic = (await readTraffic?.()) ?? [];
   const last = await measured;
   const metrics = findVoters(last).flatMap((member) => findValue(member.metrics) ?? []);
   const series = { reads, statuses: listRequests(last.latencyRounds ?? []), metrics, traffic };
   // Packet loss can cost a member its leader for a moment.
-  const hasRecovered = canCompareVoters(first) && !canMeasure(first);
+  const hasRecovered = canCompareVoters(first) && !canMeasureReads(first);
   return (
     canCompareVoters(last) &&
-    (suggestsLoss(series) || ((hasRecovered || !last.quorumRead.known) && canMeasure(last)))
+    (suggestsLoss(series) ||
+      needsReadSeries(last) ||
+      ((hasRecovered || !last.quorumRead.known) && canMeasureReads(last)))
   );
 }
 
 /** Measures in steps until packet loss is confirmed, or reads have stopped stalling, for about ten seconds at most. */
 export async function measureReadSeries(ports: WritePorts, evidence: ClusterEvidence): Promise<ReadSeries> {
-  ports.report?.(`a read waited for the peers: measuring for up to ${(stepsMax * stepMs) / 1000} s`);
+  const reason = needsReadSeries(evidence) ? 'round trips were slow' : 'a read waited for the peers';
+  ports.report?.(`${reason}: measuring for up to ${(stepsMax * stepMs) / 1000} s`);
   const [voters, endMs] = [findVoters(evidence), ports.nowMs() + stepsMax * stepMs];
   const readTraffic = await startPeerTraffic(ports, evidence);
   // The totals may be old.

@@ -79,6 +79,8 @@ export interface ClusterEvidence {
    */
   readonly dataCheck?: DataCheck | undefined;
   readonly history: ClusterHistory;
+  /** Set by the inspector, whose later probes add the measurements that are missing. */
+  readonly isRepeated?: boolean;
   /** Latency probes at a fixed rate. Undefined in the inspector, which has the samples of `history`. */
   readonly latencyRounds?: readonly LatencyRound[] | undefined;
   /** The stalls during all attempts of a command. Undefined in the inspector, which has `history`. */
@@ -92,7 +94,7 @@ export interface ClusterEvidence {
   readonly focus?: number;
   /** Undefined until each member was asked, and when the cluster serves no reads. */
   readonly memberReads?: readonly MemberRead[] | undefined;
-  /** Undefined unless a read has waited for the peers. */
+  /** Undefined unless a read has waited for the peers, or the members have counted slow round trips. */
   readonly readSeries?: ReadSeries | undefined;
   /** Undefined in the inspector while the cluster shows no sign of slowness. */
   readonly load?: LoadEvidence | undefined;

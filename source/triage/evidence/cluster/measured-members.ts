@@ -70,13 +70,24 @@ export function chooseFigures(
 }
 
 /** The totals of a member that has run for longer may come from a fault that is over. */
-export const presentUptimeMs = 3 * hourMs;
+const presentUptimeMs = 3 * hourMs;
 
-/** Figures that do not describe the present give only a remark, unless a recent observation confirms them. */
-export const describesPresent = (
-  { uptimeMs = Infinity }: MemberMetrics,
-  { period }: CurrentFigures,
-): boolean => period === 'recent' || uptimeMs <= presentUptimeMs;
+/**
+ * What other observations say about a figure that looks bad.
+ * - `confirmed`: the fault is seen now.
+ * - `over`: the present was measured and is fine, or a known outage explains the figure.
+ * - `pending`: the inspector is about to measure the present. A command waits for that measurement.
+ */
+export type PresentState = 'confirmed' | 'over' | 'pending' | 'unknown';
+
+/** Decides for all rules whether a bad figure is a problem. Otherwise it is a remark that names its period. */
+export function describesPresent(
+  { uptimeMs = Infinity }: Pick<MemberMetrics, 'uptimeMs'>,
+  period: Period,
+  state: PresentState,
+): boolean {
+  return state === 'unknown' ? period === 'recent' || uptimeMs <= presentUptimeMs : state === 'confirmed';
+}
 
 /** With a shorter uptime, the totals are dominated by the member's start, and say little about its disk. */
 const uptimeMinMs = 10 * 60_000;

@@ -13,6 +13,7 @@ import {
   estimateMs,
   findMetrics,
   formatTimings,
+  type PresentState,
 } from '../cluster/measured-members.js';
 import { memberLabel } from '../cluster/responding-members.js';
 import { findMemberOnHost, findOwnLog } from '../host/own-member.js';
@@ -42,10 +43,11 @@ const stallsMin = 2;
 const lastingMs = 4 * minuteMs;
 
 /**
- * Worst first. A `stalled` member fails requests. The last two grades are below the limits of the alert rules, or not
- * confirmed by a recent write: most writes miss etcd's guidance, or only some writes do.
+ * Worst first. A `stalled` member fails requests. The next grades after `warning` are below the limits of the alert
+ * rules, or not confirmed by a recent write: most writes miss etcd's guidance, or only some writes do. `past`: only the
+ * totals are above those limits, and the latest writes are not, or are about to be measured.
  */
-const grades = ['stalled', 'critical', 'warning', 'most-writes', 'some-writes'] as const;
+const grades = ['stalled', 'critical', 'warning', 'most-writes', 'some-writes', 'past'] as const;
 export type DiskGrade = (typeof grades)[number];
 
 export interface DiskDelay {
@@ -103,9 +105,9 @@ function gradeMetrics(evidence: ClusterEvidence, member: MemberEvidence): readon
     return [];
   }
   const isOnHost = member === findMemberOnHost(evidence);
-  const hasLoggedSync = isOnHost && (findOwnLog(evidence)?.slowRequests?.syncsMs.length ?? 0) > 0;
-  const writes = diskWrites.map((write) => gradeWrites(metrics, write, hasLoggedSync));
-  const isHarmful = isOnHost && hasSlowRequests(evidence) && isFarTooSlow(metrics, hasLoggedSync);
+  const disk = { evidence, member, metrics };
+  const writes = diskWrites.map((write) => gradeWrites(disk, write));
+  const isHarmful = isOnHost && hasSlowRequests(evidence) && isFarTooSlow(disk);
   const isSlowNow = writes.some(({ grade, figures }) => grade === 'warning' && figures?.period === 'recent');
   const isStalled = isFailing(evidence, member) && (isSlowNow || hasStalled(metrics));
   const grade = isStalled
@@ -127,39 +129,92 @@ function gradeMetrics(evidence: ClusterEvidence, member: MemberEvidence): readon
       ];
 }
 
+interface Disk {
+  readonly evidence: ClusterEvidence;
+  readonly member: MemberEvidence;
+  readonly metrics: MemberMetrics;
+}
+
+type Write = (typeof diskWrites)[number];
+
 /** Ten times etcd's guidance is below the limits of the alert rules, so only slow requests make it a warning. */
-const isFarTooSlow = (metrics: MemberMetrics, hasLoggedSync: boolean): boolean =>
+const isFarTooSlow = (disk: Disk): boolean =>
   diskWrites.some((write) => {
+    const { metrics } = disk;
     const periods = [chooseFigures(metrics, metrics[write]), chooseLatest(metrics[write])];
     const limitMs = 10 * diskGuidanceMs[write];
-    return periods.some((each) => each && areStillSlow(metrics, write, each, limitMs, hasLoggedSync));
+    return periods.some((each) => each && areStillSlow(disk, write, each, limitMs));
   });
 
-/** Old totals count only with a recent slow write, in the metrics or in the log. */
-const areStillSlow = (
-  metrics: MemberMetrics,
-  write: (typeof diskWrites)[number],
-  figures: CurrentFigures,
-  limitMs: number,
-  hasLoggedSync: boolean,
-): boolean =>
-  areSlow(metrics, figures, limitMs, slowMin) &&
-  (describesPresent(metrics, figures) || hasLoggedSync || (metrics[write]?.recent?.p99Ms ?? 0) > limitMs);
+const areStillSlow = (disk: Disk, write: Write, figures: CurrentFigures, limitMs: number): boolean =>
+  areSlow(disk.metrics, figures, limitMs, slowMin) &&
+  describesPresent(disk.metrics, figures.period, findPresentState(disk, write, limitMs));
+
+/** The time that shows whether slow totals are over. A monitor may give the whole check only 10 s. */
+export const totalsWindowMs = 5_000;
+
+/** A read waits for no write, so only the writes of the member's clients show the present. */
+function findPresentState({ evidence, member, metrics }: Disk, write: Write, limitMs: number): PresentState {
+  const { recentMs, [write]: timing } = metrics;
+  if ((timing?.recent?.p99Ms ?? 0) > limitMs || listLoggedSyncsMs(evidence, member).length > 0) {
+    return 'confirmed';
+  }
+  if ((recentMs ?? 0) >= totalsWindowMs && (timing?.recent?.count ?? 0) >= latestMin) {
+    return 'over';
+  }
+  if (evidence.isRepeated === true && recentMs === undefined) {
+    return 'pending';
+  }
+  const hasLoggedSync =
+    member === findMemberOnHost(evidence) && (findOwnLog(evidence)?.slowRequests?.syncsMs.length ?? 0) > 0;
+  return hasLoggedSync ? 'confirmed' : 'unknown';
+}
+
+/** True if a disk gets a warning that a longer measurement may show to be over. */
+export const hasUncheckedTotals = (evidence: ClusterEvidence): boolean =>
+  findDiskDelays(evidence).some(
+    ({ member, grade, isSinceStart }) =>
+      isSinceStart === true &&
+      (grade === 'warning' || grade === 'critical') &&
+      listLoggedSyncsMs(evidence, member).length === 0 &&
+      (findMetrics(evidence, member)?.recentMs ?? 0) < totalsWindowMs,
+  );
 
 const hasSlowRequests = (evidence: ClusterEvidence): boolean =>
   sumOf(findOwnLog(evidence)?.slowRequests?.groups ?? [], ({ count }) => count) >= slowMin;
 
-function gradeWrites(
-  metrics: MemberMetrics,
-  write: (typeof diskWrites)[number],
-  hasLoggedSync: boolean,
-): { readonly name: string; readonly grade?: DiskGrade; readonly figures: CurrentFigures | undefined } {
+interface GradedWrites {
+  readonly name: string;
+  readonly grade?: DiskGrade;
+  readonly figures: CurrentFigures | undefined;
+}
+
+/** Slow totals are reported also when later figures have replaced them, unless those figures miss the guidance too. */
+function gradeWrites(disk: Disk, write: Write): GradedWrites {
+  const { evidence, member, metrics } = disk;
+  const [current, limitMs] = [gradeCurrentWrites(disk, write), diskWarningMs[write]];
+  const sinceStart = metrics[write]?.sinceStart;
+  const figures = sinceStart && ({ ...sinceStart, period: 'since-start' } as const);
+  const isProblem = current.grade === 'warning' || current.grade === 'critical';
+  if (isProblem || figures === undefined || !areSlow(metrics, figures, limitMs, slowMin)) {
+    return current;
+  }
+  if (listLoggedSyncsMs(evidence, member).length > 0) {
+    return { ...current, figures, grade: 'warning' };
+  }
+  const isSlowNow = current.grade !== undefined && current.figures?.period === 'recent';
+  const isPast = !isSlowNow && ['over', 'pending'].includes(findPresentState(disk, write, limitMs));
+  return isPast ? { ...current, figures, grade: 'past' } : current;
+}
+
+function gradeCurrentWrites(disk: Disk, write: Write): GradedWrites {
+  const { metrics } = disk;
   const [name, guidanceMs] = [writeNames[write], diskGuidanceMs[write]];
   const [figures, latest] = [chooseFigures(metrics, metrics[write]), chooseLatest(metrics[write])];
   if (figures === undefined || latest === undefined) {
     return { name, figures };
   }
-  if (areStillSlow(metrics, write, figures, diskWarningMs[write], hasLoggedSync)) {
+  if (areStillSlow(disk, write, figures, diskWarningMs[write])) {
     const isLasting = figures.period === 'since-start' || (metrics.recentMs ?? 0) >= lastingMs;
     const isCritical = write === 'walFsync' && isLasting && figures.p99Ms > stallMs;
     return { name, figures, grade: isCritical ? 'critical' : 'warning' };

@@ -6,7 +6,14 @@ import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import { findMeasuredMembers } from '../cluster/measured-members.js';
 import { findMemberOnHost, findOwnLog } from '../host/own-member.js';
 import { findBusyMembers } from './busy-members.js';
-import { diskWarningMs, diskWrites, findDiskDelays, hasEverStalled } from './disk-delay.js';
+import {
+  diskWarningMs,
+  diskWrites,
+  findDiskDelays,
+  hasEverStalled,
+  hasUncheckedTotals,
+  totalsWindowMs,
+} from './disk-delay.js';
 import { listUnresponsive } from './failing-members.js';
 import { mayGrow } from './growth.js';
 import { findHostLoad, findShortage } from './shortage.js';
@@ -31,8 +38,8 @@ export function planMeasurement(evidence: ClusterEvidence): MeasurementPlan | un
   const measured = findMeasuredMembers(evidence);
   const shortage = findShortage(evidence);
   const own = findMemberOnHost(evidence);
-  const ownDisk = findDiskDelays(evidence).find(({ member }) => member === own);
-  const hasSlowRequests = findOwnLog(evidence)?.slowRequests !== undefined;
+  const ownDisk = findDiskDelays(evidence).find(({ member, grade }) => member === own && grade !== 'past');
+  const hasSlowRequests = (findOwnLog(evidence)?.slowRequests?.groups.length ?? 0) > 0;
   const wasTooShort = evidence.load?.host?.known === true && findHostLoad(evidence) === undefined;
   const isDiskContended = (findHostLoad(evidence)?.pressure?.io ?? 0) >= ioPressureMin;
   const hasSlowWrite = measured.some(({ metrics }) =>
@@ -49,6 +56,7 @@ export function planMeasurement(evidence: ClusterEvidence): MeasurementPlan | un
       'watchers or leases may be leaking',
       lastingWindowMs,
     ],
+    [hasUncheckedTotals(evidence), 'disk writes were slow', totalsWindowMs],
     [
       // This program's own start causes short waits for a CPU, and the log also has requests from minutes ago.
       shortage && (!shortage.isMild || (hasSlowRequests && isSlowNow(shortage.member))),

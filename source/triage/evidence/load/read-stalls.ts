@@ -8,7 +8,7 @@ import { sumOf } from '../../../base/collections.js';
 import type { Timing } from '../../../etcd/metrics/member-metrics.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { chooseFigures, describesPresent, estimateMs, formatPeriod } from '../cluster/measured-members.js';
-import { findVoters } from '../cluster/responding-members.js';
+import { findVoters, listStatuses } from '../cluster/responding-members.js';
 import { roundTripGuidanceMs, writesPerRead } from './slow-reads.js';
 import type { ReadSeries, TimedRead, TimedRequest } from './stalls.js';
 
@@ -32,6 +32,16 @@ export interface PacketLoss {
 export function canCompareVoters(evidence: ClusterEvidence): boolean {
   const voters = findVoters(evidence);
   return evidence.isProxied !== true && voters.length > 1 && voters.every(({ status }) => status.known);
+}
+
+/** etcd counts a refused read as a client's error, so a user who may not read gets no series. */
+export function canMeasureReads(evidence: ClusterEvidence): boolean {
+  const { quorumRead } = evidence;
+  return (
+    canCompareVoters(evidence) &&
+    listStatuses(evidence).every(({ leader }) => leader !== undefined) &&
+    (quorumRead.known ? quorumRead.value.revision !== undefined : quorumRead.why.reason === 'timeout')
+  );
 }
 
 export function findPacketLoss(evidence: ClusterEvidence): PacketLoss | undefined {
@@ -149,7 +159,9 @@ function findSlowRoundTrip({ metrics }: ReadSeries): PacketLoss['roundTrip'] {
     each.peers.flatMap(({ roundTrip }) => {
       const recent = roundTrip?.recent && { ...roundTrip.recent, period: 'recent' as const };
       const figures = recent ?? chooseFigures(each, roundTrip);
-      return figures && describesPresent(each, figures) && figures.p99Ms > roundTripGuidanceMs / 2
+      return figures &&
+        describesPresent(each, figures.period, 'unknown') &&
+        figures.p99Ms > roundTripGuidanceMs / 2
         ? { p99Ms: figures.p99Ms, period: formatPeriod(each, figures.period) }
         : [];
     }),

@@ -1,18 +1,26 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatAge, formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { findValue } from '../../../host/probe-result.js';
 import { message } from '../../../messages/message.js';
 import type { ClusterEvidence, ClusterHistory, LeaderChange } from '../../evidence/cluster/evidence.js';
 import { measureMargin } from '../../evidence/cluster/margin.js';
-import { findMeasuredMembers, presentUptimeMs } from '../../evidence/cluster/measured-members.js';
+import {
+  describesPresent,
+  findMeasuredMembers,
+  type PresentState,
+} from '../../evidence/cluster/measured-members.js';
 import { isQuorumLost } from '../../evidence/cluster/quorum.js';
 import {
   findLeader,
   findRespondingMembers,
   findVoters,
   isInconclusive,
+  isRunning,
   labelOf,
   memberLabel,
+  quorumSize,
 } from '../../evidence/cluster/responding-members.js';
+import { findLocal } from '../../evidence/host/own-member.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { commandsOf } from '../steps/member-commands.js';
 import { diskCheck } from './lag.js';
@@ -91,11 +99,34 @@ const changesCritical = 4;
 /** A restart of the old leader explains an election if the two were seen at most this far apart. */
 const restartMs = 60_000;
 
+/** Members that come back elect a leader within this time. */
+const returnMs = 15_000;
+
 /** The longest time between an election and the end of the defragmentation that explains it. */
 const defragmentationMs = 5 * 60_000;
 
 const hasKnownCause = (evidence: ClusterEvidence, change: LeaderChange): boolean =>
-  change.isOwn === true || wasRestarted(evidence.history, change) || wasDefragmented(evidence, change);
+  change.isOwn === true ||
+  wasRestarted(evidence.history, change) ||
+  endsLostQuorum(evidence, change) ||
+  wasDefragmented(evidence, change);
+
+/** True if members came back around the election, and the cluster had no quorum without them. */
+function endsLostQuorum(evidence: ClusterEvidence, { atMs }: LeaderChange): boolean {
+  const voters = findVoters(evidence);
+  const changes = evidence.history.memberChanges.filter(({ what }) => what === 'lost' || what === 'back');
+  const countRunningBefore = (timeMs: number): number =>
+    voters.filter((voter) => {
+      const next = changes.find((change) => change.id === voter.id && change.atMs >= timeMs);
+      return next === undefined ? isRunning(voter) : next.what === 'lost';
+    }).length;
+  return changes.some(
+    (change) =>
+      change.what === 'back' &&
+      Math.abs(change.atMs - atMs) <= returnMs &&
+      countRunningBefore(change.atMs) < quorumSize(voters.length),
+  );
+}
 
 /** A member that went down more than once was not simply restarted, so its elections count. */
 function wasRestarted(
@@ -159,7 +190,7 @@ export const leaderStabilityRule = defineRule(
  */
 function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdict<'frequent-elections'>[] {
   const { history, probedAtMs } = evidence;
-  const counted = probedAtMs - history.sinceMs < windowMs ? findElectionCount(evidence) : undefined;
+  const counted = probedAtMs - history.sinceMs < windowMs ? listElectionCounts(evidence)[0] : undefined;
   if (history.probes < 2 && counted === undefined) {
     const next = findRespondingMembers(evidence).length === 0 ? '' : 'keep the inspector open';
     return [reportUnknown('leader stability', 'elections show only over several probes', next)];
@@ -176,7 +207,8 @@ function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdict<'freq
   }
   const recent = all.filter((change) => !hasKnownCause(evidence, change));
   if (recent.length < changesWarning && counted !== undefined && areFrequent(counted)) {
-    return [reportFrequentElections(counted, recent.length > 0 || counted.uptimeMs <= presentUptimeMs)];
+    const state = recent.length > 0 ? 'confirmed' : findElectionState(evidence, counted);
+    return [reportFrequentElections(counted, describesPresent(counted, 'since-start', state))];
   }
   const last = recent.at(-1) ?? all.at(-1);
   if (last === undefined) {
@@ -239,15 +271,15 @@ interface ElectionCount {
   readonly uptimeMs: number;
 }
 
-/** Returns the count of the member that has run the longest. */
-function findElectionCount(evidence: ClusterEvidence): ElectionCount | undefined {
+/** The member that has run the longest comes first. */
+function listElectionCounts(evidence: ClusterEvidence): readonly ElectionCount[] {
   const counts = findMeasuredMembers(evidence).flatMap(
     ({ name, metrics: { leaderChanges, uptimeMs } }): readonly ElectionCount[] =>
       leaderChanges === undefined || uptimeMs === undefined
         ? []
         : [{ name, elections: leaderChanges.sinceStart, uptimeMs }],
   );
-  return counts.toSorted((one, other) => other.uptimeMs - one.uptimeMs)[0];
+  return counts.toSorted((one, other) => other.uptimeMs - one.uptimeMs);
 }
 
 /** A rolling restart of all members causes fewer elections than this. */
@@ -256,6 +288,28 @@ const electionsPerHour = 4;
 
 function areFrequent({ elections, uptimeMs }: ElectionCount): boolean {
   return elections >= electionsMin && elections >= (electionsPerHour * uptimeMs) / 3_600_000;
+}
+
+/** A few seconds without an election prove nothing, so the present is the last `windowMs`. */
+function findElectionState(evidence: ClusterEvidence, counted: ElectionCount): PresentState {
+  const younger = listElectionCounts(evidence).filter(
+    ({ uptimeMs }) => uptimeMs < counted.uptimeMs - restartMs,
+  );
+  // The outage of a member can cause one election.
+  const isExplained = !areFrequent({ ...counted, elections: counted.elections - younger.length });
+  // A member also counts the leader that it finds at its start.
+  const isQuiet = younger.some(
+    ({ elections, uptimeMs }) => uptimeMs >= windowMs && elections - 1 < changesWarning,
+  );
+  return isExplained || isQuiet || hasQuietLog(evidence) ? 'over' : 'unknown';
+}
+
+/** True if the log of this host's member covers the window, and has too few elections in it for a warning. */
+function hasQuietLog(evidence: ClusterEvidence): boolean {
+  const leaders = findValue(findLocal(evidence)?.runs)?.runs.at(-1)?.leaders ?? [];
+  const inWindow = leaders.filter(({ fromMs }) => evidence.probedAtMs - fromMs <= windowMs);
+  const isCurrent = (leaders.at(-1)?.term ?? 0) >= (evidence.history.leader?.term ?? Infinity);
+  return isCurrent && inWindow.length < Math.min(leaders.length, changesWarning);
 }
 
 function reportFrequentElections(counted: ElectionCount, isPresent: boolean): Verdict<'frequent-elections'> {

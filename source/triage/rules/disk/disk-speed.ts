@@ -28,6 +28,7 @@ const severities: Readonly<Record<DiskGrade, Severity>> = {
   warning: 'warning',
   'most-writes': 'ok',
   'some-writes': 'ok',
+  past: 'ok',
 };
 
 export const diskSpeedRule = defineRule('disk-speed', 'latency', ['slow-disk'], judgeDiskSpeed, {
@@ -56,7 +57,7 @@ function reportSlowDisks(
   const isOnHost = members.some((member) => member === findMemberOnHost(evidence));
   const { pressure, ioLimit, limitOrigins } = (isOnHost && findHostLoad(evidence)) || {};
   const ioPressure = pressure?.io;
-  const isMinor = grade === 'some-writes' && (ioPressure ?? 0) < ioPressureMin;
+  const isMinor = grade === 'past' || (grade === 'some-writes' && (ioPressure ?? 0) < ioPressureMin);
   const severity = severities[grade];
   const isSinceStart = delays.every((delay) => delay.isSinceStart);
   const wereOrAre = isSinceStart ? `${names.length === 1 ? 'has' : 'have'} been` : are;
@@ -87,6 +88,7 @@ function reportSlowDisks(
       traits: ['about-disk-stall'],
     }),
     ...(ioLimit !== undefined &&
+      grade !== 'past' &&
       names.length === 1 && {
         title: `${names[0]} is throttled by its I/O limit`,
         commands: [],

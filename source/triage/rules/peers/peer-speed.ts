@@ -4,35 +4,19 @@ import { message, setting, type Text } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import {
-  areSlow,
-  chooseFigures,
-  describesPresent,
-  estimateMs,
-  findMeasuredMembers,
-  formatPeriod,
-} from '../../evidence/cluster/measured-members.js';
-import {
   findRespondingLeader,
   findVoters,
-  labelOf,
   memberLabel,
   quorumSize,
 } from '../../evidence/cluster/responding-members.js';
+import { listPeerPaths, type PeerPath } from '../../evidence/load/round-trips.js';
 import { findSlowReads, roundTripGuidanceMs, type SlowLink } from '../../evidence/load/slow-reads.js';
 import { listSteps } from '../../result/finding.js';
 import { describeUnmeasuredHosts } from '../load/culprits.js';
 import { buildSubject, defineRule, reportOk, type Verdict } from '../rule.js';
 import { adviseNearerLeader } from '../steps/advised-commands.js';
 
-/**
- * The limit of etcd's own alert rules is 150 ms. This is the next bucket boundary of the histogram: values inside a
- * bucket are interpolated.
- */
-const roundTripWarningMs = 204.8;
-/** Members measure a round trip only twice a minute. */
-const slowMin = 3;
-
-type Path = Pick<SlowLink, 'names' | 'timeMs'> & { readonly source?: string };
+type Path = Pick<SlowLink, 'names' | 'timeMs'> & Partial<Pick<PeerPath, 'source' | 'whyOver'>>;
 
 export const peerSpeedRule = defineRule('peer-speed', 'latency', ['slow-peer-network'], judgePeerSpeed, {
   all: ['follows-shortage'],
@@ -41,7 +25,7 @@ export const peerSpeedRule = defineRule('peer-speed', 'latency', ['slow-peer-net
 /** Judges the round trips between members: as they measure them, and as their linearizable reads show them. */
 function judgePeerSpeed(evidence: ClusterEvidence): readonly Verdict<'slow-peer-network'>[] {
   const reads = findSlowReads(evidence);
-  const paths = listPaths(evidence, reads);
+  const paths = listPeerPaths(evidence);
   const slow = paths.filter(({ isSlow }) => isSlow);
   const [present, distant] = [
     slow.filter(({ isPresent }) => isPresent),
@@ -64,32 +48,6 @@ function judgePeerSpeed(evidence: ClusterEvidence): readonly Verdict<'slow-peer-
     : [reportOk(`peer RTT p99 ${shortDuration(Math.max(...paths.map(({ timeMs }) => timeMs)))}`)];
 }
 
-function listPaths(evidence: ClusterEvidence, reads: readonly SlowLink[]) {
-  const ids = new Set(evidence.members.map(({ id }) => id));
-  return findMeasuredMembers(evidence).flatMap(({ name, metrics }) =>
-    metrics.peers.flatMap(({ id, roundTrip }) => {
-      const figures = chooseFigures(metrics, roundTrip);
-      // Members that were removed stay in the metrics until a restart.
-      if (figures === undefined || !ids.has(id)) {
-        return [];
-      }
-      const medianMs = estimateMs(figures.histogram, 0.5);
-      const names = [name, labelOf(evidence, id)];
-      const ownReads = reads.filter((read) => read.names.every((each) => names.includes(each)));
-      const recentMs = Math.max(roundTrip?.recent?.p99Ms ?? 0, ...ownReads.map(({ timeMs }) => timeMs));
-      return {
-        names,
-        source: `measured by ${name} ${formatPeriod(metrics, figures.period)}`,
-        isPresent: describesPresent(metrics, figures) || recentMs > roundTripWarningMs,
-        timeMs: figures.p99Ms,
-        medianMs,
-        isSlow: areSlow(metrics, figures, roundTripWarningMs, slowMin),
-        isDistant: figures.count >= slowMin && medianMs > roundTripGuidanceMs,
-      };
-    }),
-  );
-}
-
 function reportPaths(
   evidence: ClusterEvidence,
   tense: 'is' | 'seems' | 'was at times',
@@ -104,18 +62,30 @@ function reportPaths(
   );
   const names = [...new Set(paths.flatMap((path) => path.names))].toSorted();
   const members = evidence.members.filter((member) => names.includes(memberLabel(member)));
+  const between = [...pairs.keys()].join(', and between ');
+  const figures = [
+    `${heading}: ${times.join(', ')}`,
+    ...new Set(paths.flatMap(({ source }) => source ?? [])),
+  ];
+  if (tense === 'was at times' && paths.every(({ whyOver }) => whyOver !== undefined)) {
+    return {
+      severity: 'ok',
+      code: 'slow-peer-network',
+      ...buildSubject(names),
+      title: `round trips between ${between} were slow earlier`,
+      why: 'a member that hangs or is down also leaves slow round trips in the metrics',
+      evidence: [...figures, ...new Set(paths.flatMap(({ whyOver }) => whyOver ?? []))],
+      next: '',
+    };
+  }
   return {
     severity: tense === 'is' ? 'warning' : 'ok',
     code: 'slow-peer-network',
     ...buildSubject(names),
     ...(tense !== 'was at times' && { explainsSlowness: true }),
-    title: `the network between ${[...pairs.keys()].join(', and between ')} ${tense} slow`,
+    title: `the network between ${between} ${tense} slow`,
     why: 'every write waits for a round trip to a majority, and late heartbeats cause elections',
-    evidence: [
-      `${heading}: ${times.join(', ')}`,
-      ...new Set(paths.flatMap(({ source }) => source ?? [])),
-      ...describeUnmeasuredHosts(evidence, members),
-    ],
+    evidence: [...figures, ...describeUnmeasuredHosts(evidence, members)],
     next: listSteps(
       leaderMove,
       message`check the network between their hosts for congestion and packet loss. If the distance between the hosts explains the delay, raise ${setting('heartbeat-interval')} to the round-trip time and ${setting('election-timeout')} to ten times that, on all members`,
@@ -125,7 +95,7 @@ function reportPaths(
 
 /** Longer timeouts only prevent elections. If the leader is the distant member, another leader also makes writes fast. */
 function adviseLeaderMove(evidence: ClusterEvidence, reads: readonly SlowLink[]): Text | undefined {
-  const [voters, paths] = [findVoters(evidence), listPaths(evidence, [])];
+  const [voters, paths] = [findVoters(evidence), listPeerPaths(evidence)];
   const serving = voters.filter(({ status }) => status.known).map(memberLabel);
   const times = serving.flatMap((name) => {
     // The two ends may disagree, because a member records zero until its first probe has succeeded.

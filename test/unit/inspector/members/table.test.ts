@@ -59,6 +59,13 @@ test('times of disk and network have columns where a member shows its metrics', 
   assert.doesNotMatch(table(clusterOf(membersOf(3)), 100)[0] ?? '', /FSYNC/u);
 });
 
+test('a slow round trip names its period', () => {
+  const slow = withMetrics(2, { roundTrips: { [memberId(1).toString(16)]: [[3, 1_000]] } });
+  const [, first = '', second = ''] = table(clusterOf([withMetrics(1), slow]), 120);
+  assert.match(second, /3\.\d s \(last 19d\)/u);
+  assert.doesNotMatch(first, /last/u);
+});
+
 test('long names are cut, and leave room for role and size', () => {
   const long = memberOf(1, { name: 'etcd-master-1.eu-central-1.example.internal' });
   const [, row = ''] = table(clusterOf([long]), 56);
