@@ -42,6 +42,8 @@ export interface PeerPath {
   readonly names: readonly string[];
   /** Names the member that has measured it, and the period. */
   readonly source: string;
+  /** The length of that period. */
+  readonly periodMs: number | undefined;
   /** The p99. */
   readonly timeMs: number;
   readonly medianMs: number;
@@ -78,6 +80,7 @@ export function listPeerPaths(evidence: ClusterEvidence): readonly PeerPath[] {
     return {
       names,
       source: `measured by ${from.name} ${formatPeriod(from.metrics, figures.period)}`,
+      periodMs: figures.period === 'recent' ? from.metrics.recentMs : from.metrics.uptimeMs,
       timeMs: figures.p99Ms,
       medianMs,
       isSlow: isSlow(direction),

@@ -1,5 +1,5 @@
 import { formatList } from '../../../base/text/format-list.js';
-import { formatCount, shortDuration } from '../../../base/text/quantities.js';
+import { formatAge, formatCount, shortDuration } from '../../../base/text/quantities.js';
 import { message, setting, type Text } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
@@ -16,7 +16,7 @@ import { describeUnmeasuredHosts } from '../load/culprits.js';
 import { buildSubject, defineRule, reportOk, type Verdict } from '../rule.js';
 import { adviseNearerLeader } from '../steps/advised-commands.js';
 
-type Path = Pick<SlowLink, 'names' | 'timeMs'> & Partial<Pick<PeerPath, 'source' | 'whyOver'>>;
+type Path = Pick<SlowLink, 'names' | 'timeMs'> & Partial<Pick<PeerPath, 'source' | 'periodMs' | 'whyOver'>>;
 
 export const peerSpeedRule = defineRule('peer-speed', 'latency', ['slow-peer-network'], judgePeerSpeed, {
   all: ['follows-shortage'],
@@ -68,11 +68,12 @@ function reportPaths(
     ...new Set(paths.flatMap(({ source }) => source ?? [])),
   ];
   if (tense === 'was at times' && paths.every(({ whyOver }) => whyOver !== undefined)) {
+    const longestMs = Math.max(...paths.map(({ periodMs = 0 }) => periodMs));
     return {
       severity: 'ok',
       code: 'slow-peer-network',
       ...buildSubject(names),
-      title: `round trips between ${between} were slow earlier`,
+      title: `round trips between ${between} were slow at times in the last ${formatAge(longestMs)}`,
       why: 'a member that hangs or is down also leaves slow round trips in the metrics',
       evidence: [...figures, ...new Set(paths.flatMap(({ whyOver }) => whyOver ?? []))],
       next: '',

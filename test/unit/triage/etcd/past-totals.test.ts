@@ -59,6 +59,7 @@ test('slow round trips since the start are a remark with their period only if re
   const hung = withSlowTrips(['13', '23', '31', '32']);
   const remark = find(addReads(hung, 2), 'slow-peer-network');
   assert.deepEqual([remark?.severity, remark?.explainsSlowness], ['ok', undefined]);
+  assert.match(remark?.title ?? '', /in the last 14m/u);
   assert.match(formatFacts(remark?.evidence), /since its start 14m ago.*reads on m3 take 2/su);
   assert.equal(judgeNetwork(addReads(hung, 300)), 'warning');
   assert.equal(judgeNetwork(hung), 'warning', 'not measured');
