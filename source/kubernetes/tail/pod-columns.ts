@@ -67,7 +67,7 @@ export function* createCells(
   const { restarts, nodes, crashMs, sinceMs } = yield* comparePods(pods);
   const isNew = pod.stage === 'ready' && nowMs - (pod.facts.createdMs ?? 0) <= recentMs;
   return {
-    name: namePods(pods),
+    name: view.workload === undefined ? listPodNames(pods) : namePods(pods),
     status: [drawStatus(pod), span(areOutdated(pods) ? ' (old)' : '', 'dim')],
     // Between two crashes the status is Running, so the restarts have the colour.
     restarts: span(
@@ -81,6 +81,26 @@ export function* createCells(
     message,
     times: isNew && words.length === 0 ? listTimes(pod.facts) : [],
   };
+}
+
+const namedPodsMax = 12;
+const namesWidthMax = 30;
+
+/** Pods without a workload have only their names to say what they are: `scheduler, controller-manager`. */
+function listPodNames(pods: readonly PodView[]): string {
+  if (pods.length === 1 || pods.length > namedPodsMax) {
+    return namePods(pods);
+  }
+  const shortNames = pods.map(({ facts: { name, node, owner } }) =>
+    owner?.kind === 'Node' && name.endsWith(`-${node}`)
+      ? name.slice(0, -node.length - 1).replace(/^kube-/u, '')
+      : name,
+  );
+  const names = [...new Set(shortNames)];
+  const texts = names.map(
+    (_, left) => names.slice(0, names.length - left).join(', ') + (left === 0 ? '' : ` +${left}`),
+  );
+  return safeText(texts.find((text) => text.length <= namesWidthMax) ?? namePods(pods));
 }
 
 function describeTurn(pod: PodView): string {
@@ -133,14 +153,12 @@ export interface Columns {
 export const gap = span('  ');
 
 /** The usual statuses fit, so that the columns do not move during a rollout. */
-export const statusWidth = 'ContainerCreating'.length;
+const statusWidth = 'ContainerCreating'.length;
 const restartsWidth = '  RESTARTS'.length;
 const causeWidth = { min: 24, wanted: 40 };
 const podIndent = '  ';
 const nameWidthMin = 14;
 const readableNameWidth = 22;
-/** The cells of the column STATUS that the name of a workload can use. */
-const headOverhang = statusWidth - '1/1 ready'.length;
 const wideColumns = 100;
 
 /** Returns the greatest width of the items, and at least `least`. */
@@ -201,7 +219,7 @@ export function* planColumns(
   const least =
     pods.length === 0
       ? Math.min(headWidth, Math.floor(total / 2))
-      : Math.max(Math.min(name, nameWidthMin), Math.min(headWidth - headOverhang, Math.floor(total / 3)));
+      : Math.max(Math.min(name, nameWidthMin), Math.min(headWidth, Math.floor(total / 3)));
   const fitted = Math.max(least, name + (spare < 0 ? spare : Math.max(0, growth)));
   return { total, name: fitted, state, hasRestarts, crash, since, node, isStacked };
 }

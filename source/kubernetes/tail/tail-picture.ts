@@ -19,7 +19,7 @@ import {
   type TailLine,
   type TailRoom,
 } from './workload-lines.js';
-import { isQuiet, viewWorkloads, type WorkloadView } from './workload-view.js';
+import { foldFinishedJobs, isQuiet, viewWorkloads, type WorkloadView } from './workload-view.js';
 import { sumUpWorkloads } from './workload-words.js';
 
 /** Returns the time until the next picture. In a large cluster, pictures take about a tenth of the time. */
@@ -181,7 +181,11 @@ export class TailPicture {
       return { pinned: [], lines };
     }
     return yield* opened === undefined
-      ? layOutWorkloads(views, room, this)
+      ? layOutWorkloads(
+          filter === '' && !this.hasPodNames ? yield* foldFinishedJobs(views) : views,
+          room,
+          this,
+        )
       : layOutPods(first, room.columns, this);
   }
 }

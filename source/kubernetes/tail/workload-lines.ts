@@ -6,7 +6,7 @@ import {
   sortInSteps,
   visitInSteps,
 } from '../../base/steps.js';
-import { cellWidth, cutMiddle, wrap } from '../../base/text/cells.js';
+import { cutMiddle, wrap } from '../../base/text/cells.js';
 import { progressBar } from '../../base/text/progress-bar.js';
 import type { Row } from '../../base/text/row.js';
 import { cutRow, fitRow, rowWidth, span } from '../../base/text/rows.js';
@@ -21,7 +21,6 @@ import {
   measure,
   measureColumns,
   planColumns,
-  statusWidth,
 } from './pod-columns.js';
 import { recentMs } from './pod-trouble.js';
 import type { PodView } from './pod-view.js';
@@ -224,15 +223,14 @@ export const listNews = (view: WorkloadView, nowMs: number, hasCreator = true): 
 
 const barWidth = 10;
 
-/** A long name may push the progress to the right, but not out of the column STATUS. */
-function drawNameAndProgress(view: WorkloadView, { name, total }: Columns): Row {
+/** A long name loses its kind first, and then its middle, so that the progress stays in the column STATUS. */
+function drawNameAndProgress(view: WorkloadView, { name }: Columns): Row {
   const progress = span(describeProgress(view), isActive(view) ? 'plain' : 'dim');
-  const room = Math.min(name + statusWidth + 2, total - 4) - cellWidth(progress.text);
   const whole = drawName(view);
   const named =
-    rowWidth(whole) <= room
+    rowWidth(whole) <= name
       ? whole
-      : whole.slice(0, 1).map((part) => ({ ...part, text: cutMiddle(part.text, Math.max(name, room)) }));
+      : whole.slice(0, 1).map((part) => ({ ...part, text: cutMiddle(part.text, name) }));
   return [stateSign(view.state), span(' '), ...padRow(named, name), gap, progress];
 }
 

@@ -1,4 +1,11 @@
-import { filterInSteps, mapInSteps, type Steps, sortInSteps, visitInSteps } from '../../base/steps.js';
+import {
+  filterInSteps,
+  groupInSteps,
+  mapInSteps,
+  type Steps,
+  sortInSteps,
+  visitInSteps,
+} from '../../base/steps.js';
 import { secondMs } from '../../base/text/quantities.js';
 import { objectId } from './event-facts.js';
 import type { Images, ObjectName } from './object-facts.js';
@@ -55,9 +62,40 @@ export interface WorkloadView {
   readonly tally: Readonly<PodTally>;
   /** True if more pods may still be read. Then only its troubles are known, and without any it is `idle`. */
   readonly isPartial: boolean;
+  /** Set if its line also stands for earlier Jobs of its owner. */
+  readonly earlierJobs?: number;
 }
 
 export const isQuiet = ({ state }: WorkloadView): boolean => state === 'steady' || state === 'idle';
+
+/** Keeps only the newest of the Jobs of one owner that have succeeded without a failure, unless nothing else is listed. */
+export function* foldFinishedJobs(views: readonly WorkloadView[]): Steps<readonly WorkloadView[]> {
+  const findOwner = ({ facts, namespace, state }: WorkloadView): string =>
+    state === 'idle' && facts?.isFinished && facts.failure === undefined && facts.owner
+      ? objectId(facts.owner.kind, namespace, facts.owner.name)
+      : '';
+  const finished = yield* groupInSteps(
+    yield* filterInSteps(views, (view) => findOwner(view) !== ''),
+    findOwner,
+  );
+  const newest = new Map<WorkloadView, number>();
+  yield* visitInSteps(finished.values(), (jobs) => {
+    const last = jobs.reduce((one, other) =>
+      (other.facts?.createdMs ?? 0) < (one.facts?.createdMs ?? 0) ? one : other,
+    );
+    newest.set(last, jobs.length - 1);
+  });
+  if (finished.size === 0 || [...newest.values()].includes(views.length - 1)) {
+    return views;
+  }
+  return yield* mapInSteps(views, (view) => {
+    const earlierJobs = newest.get(view);
+    if (earlierJobs === undefined) {
+      return findOwner(view) === '' ? view : undefined;
+    }
+    return { ...view, earlierJobs };
+  });
+}
 
 interface Group {
   readonly id: string;

@@ -89,7 +89,8 @@ export function describeProgress(view: WorkloadView): string {
     return '';
   }
   const noun = newReady === undefined ? (facts?.kind === 'Job' ? 'done' : 'ready') : 'new ready';
-  return `${formatNumber(newReady ?? ready)}/${formatNumber(desired)} ${noun}`;
+  const earlier = view.earlierJobs ? `, +${formatCount(view.earlierJobs, 'Job')}` : '';
+  return `${formatNumber(newReady ?? ready)}/${formatNumber(desired)} ${noun}${earlier}`;
 }
 
 const stageWords: ReadonlyMap<PodView['stage'] | 'waiting', string> = new Map([

@@ -466,3 +466,45 @@ describe('at 80 columns', () => {
     assert.match(await see(objects), /2 pods +CrashLoopBackOff \(old\) +3 .*\s+OOMKilled, exit 137/u);
   });
 });
+
+describe('the rows of a master', () => {
+  const lastState = { terminated: { reason: 'Error', exitCode: 1, finishedAt: stamp(earlier) } };
+  const containerStatuses = [{ name: 'app', ready: true, restartCount: 1, lastState }];
+  const staticPods = ['kube-scheduler-m1', 'kube-controller-manager-m1'].map((pod) =>
+    storeObject('Pod', pod, longAgo, ownedBy('Node', 'm1'), {
+      spec: { nodeName: 'm1', containers: [{ name: 'app' }] },
+      status: { ...readyStatus(longAgo), containerStatuses },
+    }),
+  );
+  const jobs = ['Complete', 'Failed', 'Complete', 'Complete'].map((type, run) =>
+    storeObject(
+      'Job',
+      `nightly-report-for-billing-${run}`,
+      earlier + run * 60_000,
+      ownedBy('CronJob', 'nightly'),
+      {
+        status: {
+          succeeded: Number(type === 'Complete'),
+          conditions: [condition(type, 'True', earlier, { reason: type })],
+        },
+      },
+    ),
+  );
+
+  test('name the static pods that fail alike', async () => {
+    assert.match(await draw(staticPods), /controller-manager, scheduler +Running .*exit 1/u);
+  });
+
+  test('have one line for the Jobs of a CronJob that have succeeded', async () => {
+    const text = await draw([...staticPods, ...jobs]);
+    assert.deepEqual(text.match(/billing-\d/gu)?.toSorted(), ['billing-1', 'billing-3']);
+    assert.match(text, /billing-3.* 1\/1 done, \+2 Jobs/u);
+  });
+
+  test('keep STATUS in one column', async () => {
+    const lines = (await draw([...staticPods, ...jobs], 76)).split('\n');
+    const columns = lines.map((line) => line.search(/\d\/\d|Running/u)).filter((column) => column >= 0);
+    assert.equal(columns.length, 4);
+    assert.equal(new Set(columns).size, 1, lines.join('\n'));
+  });
+});
