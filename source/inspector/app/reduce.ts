@@ -254,9 +254,9 @@ function reportRunEnd(event: AppEvent): readonly AppEvent[] {
 /** Passes the Watch pane's log to the overview, so that the overview needs no watch of its own. */
 function reportLog(
   { to, event }: AppEvent,
-  { watch: { log, rates, prefix, stream } }: AppState,
+  { watch: { log, routines, rates, prefix, stream } }: AppState,
 ): readonly AppEvent[] {
-  if (to !== 'watch' || event.type !== 'watch-ticked' || log === undefined) {
+  if (to !== 'watch' || event.type !== 'watch-ticked' || log === undefined || routines === undefined) {
     return [];
   }
   const problem = 'reason' in stream ? stream.reason : undefined;
@@ -266,6 +266,7 @@ function reportLog(
       event: {
         type: 'log-changed',
         log,
+        index: routines,
         rates,
         prefix,
         only: stream.only,

@@ -3,7 +3,6 @@
  * costs nothing at rest.
  */
 
-import { chooseFolds } from '../../keyspace/watch/filter.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import { differsMuch, readFullness } from './fullness.js';
 import {
@@ -121,21 +120,16 @@ const changesMax = 100;
 
 /** Returns the same object if only noise came, so that the renewal of a lease draws no frame. */
 function updateChanges(before: LatestChanges | undefined, watched: WatchedLog): LatestChanges {
-  const { log, prefix, only, isLive, problem } = watched;
-  // A log that has got earlier entries is read again.
-  const same = before?.log === log && before.first <= log.first ? before : undefined;
-  const folds = same?.folds ?? chooseFolds(prefix);
-  const known = same?.numbers ?? [];
-  const added: number[] = [];
-  const first = Math.max(log.first, (known[0] ?? -1) + 1);
-  for (let number = log.next - 1; number >= first && added.length < changesMax; number -= 1) {
-    if (!folds.has(log.noiseAt(number) ?? '')) {
-      added.push(number);
-    }
-  }
-  if (added.length === 0 && same?.isLive === isLive && same.problem === problem && same.only === only) {
-    return same;
-  }
-  const numbers = [...added, ...known].slice(0, changesMax);
-  return { log, prefix, only, isLive, problem, folds, first: log.first, numbers };
+  const { log, index, prefix, only, isLive, problem } = watched;
+  const { routines } = index;
+  const numbers = index.listUnfolded(changesMax);
+  const isSame =
+    before?.index === index &&
+    before.routines === routines &&
+    before.isLive === isLive &&
+    before.problem === problem &&
+    before.only === only &&
+    before.numbers.length === numbers.length &&
+    before.numbers.every((number, at) => number === numbers[at]);
+  return isSame ? before : { log, index, prefix, only, isLive, problem, numbers, routines };
 }

@@ -2,6 +2,8 @@ import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { Row } from '../../base/text/row.js';
 import type { Gap } from '../../host/probe-budget.js';
 import type { ChangeRates } from '../../keyspace/watch/rates.js';
+import type { Routine } from '../../keyspace/watch/routines/routine.js';
+import type { RoutineIndex } from '../../keyspace/watch/routines/routine-index.js';
 import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
 import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
@@ -48,6 +50,7 @@ export type Usage =
 /** The log of the Watch pane. */
 export interface WatchedLog {
   readonly log: WatchLogView;
+  readonly index: RoutineIndex;
   readonly prefix: ByteString;
   /** Names the watched keys, if the user may not read all keys. */
   readonly only?: string | undefined;
@@ -57,12 +60,9 @@ export interface WatchedLog {
 }
 
 export interface LatestChanges extends WatchedLog {
-  /** The rules whose changes are noise. */
-  readonly folds: ReadonlySet<string>;
-  /** The number of the log's first entry when it was read. */
-  readonly first: number;
-  /** Numbers of the last entries in the log that are no noise, newest first. */
+  /** Numbers of the last entries in the log that are neither noise nor routine, newest first. */
   readonly numbers: readonly number[];
+  readonly routines: readonly Routine[];
 }
 
 /** The cells inside the pane's border. */

@@ -1,10 +1,12 @@
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import { chooseFolds, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
-import { findLastShown, findNextShown, IncrementalFilter } from '../../keyspace/watch/incremental-filter.js';
+import { findNextShown, IncrementalFilter } from '../../keyspace/watch/incremental-filter.js';
 import { findLogEnd } from '../../keyspace/watch/log-position.js';
 import { unnamed } from '../../keyspace/watch/rates.js';
-import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
+import type { Routine } from '../../keyspace/watch/routines/routine.js';
+import { RoutineIndex } from '../../keyspace/watch/routines/routine-index.js';
+import type { LogEntries, WatchLogView } from '../../keyspace/watch/watch-log.js';
 import { isLoadDimension, type LoadDimension } from '../../triage/report/load-table.js';
 import type { Intent } from '../state/intent.js';
 import { type Reduce, type Step, step } from '../state/step.js';
@@ -12,6 +14,7 @@ import { allowPast, takeKubernetes, takeVerdict } from './past.js';
 import {
   currentChange,
   currentEntry,
+  currentRoutine,
   isPauseOverrun,
   keepPlace,
   keepSelectionInView,
@@ -75,16 +78,59 @@ function addSample(before: WatchState, nowMs: number): WatchState {
   return { ...state, samples: [...state.samples, sample].slice(-rateSeconds - 1) };
 }
 
-function applyTick(state: WatchState, log: WatchLogView, stream: WatchStream): WatchStep {
-  if (log !== state.log) {
-    return step(state);
+/** A run can be overdue only while all changes arrive. */
+const updateRoutines = ({ routines, stream, file, nowMs }: WatchState): boolean =>
+  routines?.updateRoutines(stream.kind === 'live' && file === undefined ? nowMs : undefined) === true;
+
+/** A run becomes overdue without any change, so the lists then need a tick. */
+function passSecond(state: WatchState, nowMs: number): WatchStep {
+  const next = addSample(state, nowMs);
+  const hasChanged = state.routines?.isBehind === false && updateRoutines(next);
+  return step(next, hasChanged ? [{ type: 'filter-more' }] : []);
+}
+
+/** Reads the new entries for routines, and folds the past once all of it is read. */
+function readRoutines(state: WatchState): WatchState {
+  const { routines } = state;
+  const known = routines?.past;
+  routines?.readEntries();
+  updateRoutines(state);
+  const folded = routines?.past;
+  if (folded === known || (folded?.size === 0 && state.folded === undefined)) {
+    return state;
   }
+  // The operator may be reading a change that has just turned out to be routine.
+  const selected = state.pause && folded?.get(state.pause.selected);
+  const wasFolded = selected !== undefined && state.folded?.has(selected.number);
+  return unfoldRoutine({ ...state, folded }, wasFolded ? undefined : selected).state;
+}
+
+function unfoldRoutine(state: WatchState, routine: Routine | undefined): WatchStep {
+  const kept = routine && new Map([...(state.folded ?? [])].filter(([, { id }]) => id !== routine.id));
+  return applyFilter({ ...state, folded: kept ?? state.folded }, state.filter);
+}
+
+/** The cursor moves to the row of the routine that it is in. */
+function foldRoutines(state: WatchState): WatchStep {
+  const folded = state.routines?.past;
+  const pause = state.pause && {
+    ...state.pause,
+    wanted: folded?.get(state.pause.selected)?.number ?? state.pause.wanted,
+  };
+  return applyFilter({ ...state, folded, pause }, state.filter);
+}
+
+function applyTick(before: WatchState, log: WatchLogView, stream: WatchStream): WatchStep {
+  if (log !== before.log) {
+    return step(before);
+  }
+  const state = readRoutines({ ...before, stream });
   if (state.dialog?.kind === 'top') {
     state.dialog.keys?.countNewEntries(state.nowMs);
   }
   const tailChanges = searchChanges(state, state.nowMs);
   // A slow filter may find the first entry of a pause only in a later pass.
-  return filterLog({ ...state, stream, tailChanges, version: state.version + 1 }, (next) =>
+  return filterLog({ ...state, tailChanges, version: state.version + 1 }, (next) =>
     isPauseOverrun(next) && currentEntry(next) === undefined ? reselectEntry(next) : next,
   );
 }
@@ -101,7 +147,7 @@ function filterLog(state: WatchState, then: (state: WatchState) => WatchState): 
   incrementalFilter.judgeEntries();
   pause?.incrementalFilter.judgeEntries();
   const behind = incrementalFilter.behind + (pause?.incrementalFilter.behind ?? 0);
-  return step(then(state), behind > 0 ? [{ type: 'filter-more' }] : []);
+  return step(then(state), behind > 0 || state.routines?.isBehind ? [{ type: 'filter-more' }] : []);
 }
 
 function attachLog(
@@ -115,8 +161,10 @@ function attachLog(
   const { terms = [] } = state.parseTerms === undefined ? parseTerms(state.filter.text) : state.filter;
   const filter = { ...state.filter, terms };
   const attached = { log, rates, parseTerms, filter, incrementalFilter: new IncrementalFilter(log, filter) };
-  return filterLog({ ...state, ...attached, pause: undefined, version: state.version + 1 }, (next) =>
-    isReplacement ? keepPlace(state, next) : next,
+  const routines = new RoutineIndex(log, chooseFolds(prefix));
+  return filterLog(
+    { ...state, ...attached, routines, folded: undefined, pause: undefined, version: state.version + 1 },
+    (next) => (isReplacement ? keepPlace(state, next) : next),
   );
 }
 
@@ -132,7 +180,8 @@ function extendLog(state: WatchState, log: WatchLogView): WatchStep {
   if (log !== state.log) {
     return step(state);
   }
-  const extended = { ...state, tailChanges: undefined, version: state.version + 1 };
+  const routines = new RoutineIndex(log, chooseFolds(state.prefix));
+  const extended = { ...state, routines, tailChanges: undefined, version: state.version + 1 };
   return applyFilter(
     pause === undefined ? extended : { ...extended, pause: { ...pause, log: log.freeze() } },
     filter,
@@ -158,10 +207,10 @@ function applyFilter(before: WatchState, filter: WatchFilter): WatchStep {
   }
   const pause = before.pause && {
     ...before.pause,
-    incrementalFilter: new IncrementalFilter(before.pause.log, filter),
+    incrementalFilter: new IncrementalFilter(before.pause.log, filter, before.folded),
   };
   return filterLog(
-    { ...before, filter, pause, incrementalFilter: new IncrementalFilter(log, filter) },
+    { ...before, filter, pause, incrementalFilter: new IncrementalFilter(log, filter, before.folded) },
     reselectEntry,
   );
 }
@@ -192,11 +241,12 @@ function submitFilter(state: WatchState): WatchStep {
   return step(state, [], [{ type: 'notify', tone: 'warning', text }]);
 }
 
-/** Pauses the log on an entry, or on the oldest entry if it was dropped. A filter that hides it is cleared. */
+/** Pauses the log on an entry, or on the oldest entry if it was dropped. A filter that hides it is cleared, and its routine is unfolded. */
 function selectChange(state: WatchState, number: number): WatchStep {
-  const following = { ...state, pause: undefined };
+  const routine = state.folded?.get(number);
+  const following = { ...(routine ? unfoldRoutine(state, routine).state : state), pause: undefined };
   const shown =
-    state.incrementalFilter?.isShown(number) === true
+    following.incrementalFilter?.isShown(number) === true
       ? step<WatchState, WatchEffect>(following)
       : applyFilter(following, { ...showAll, folds: chooseFolds(state.prefix) });
   return { ...shown, state: selectEntry(shown.state, Math.max(number, state.log?.first ?? 0)) };
@@ -259,7 +309,7 @@ function moveDetail(state: WatchState, by: 1 | -1): WatchState {
       return state;
     }
     const entry = log.at(next);
-    if (entry?.kind === 'change') {
+    if (entry?.kind === 'change' && incrementalFilter.routineAt(next) === undefined) {
       return {
         ...selectEntry(state, next),
         dialog: { ...dialog, number: next, change: entry, isRevealed: false },
@@ -331,20 +381,24 @@ function filterByTopRow(state: WatchState): WatchStep {
   return { ...rest, state: { ...next, typed: undefined } };
 }
 
+const listNumbers = ({ first, next }: LogEntries): readonly number[] =>
+  Array.from({ length: next - first }, (_, index) => first + index);
+
 /** Exports the live log, which also has the changes since a pause. If it has dropped the selected entry, exports the paused log. */
 function exportLog(state: WatchState, file: string | undefined): WatchStep {
   if (state.tail.isShown && state.log !== undefined) {
     const { log } = state;
-    const numbers = Array.from({ length: log.next - log.first }, (_, index) => log.first + index);
     return step(state, [
-      { type: 'export-log', file, log, numbers, hidden: 0, scope: findScopes(state).whole },
+      { type: 'export-log', file, log, numbers: listNumbers(log), hidden: 0, scope: findScopes(state).whole },
     ]);
   }
   const { log, incrementalFilter } = isPauseOverrun(state) ? listedLog(state) : state;
   if (log === undefined || incrementalFilter === undefined) {
     return step(state);
   }
-  const numbers = findLastShown(incrementalFilter, log.next - 1, log.capacity);
+  const numbers = listNumbers(log).filter(
+    (number) => incrementalFilter.isShown(number) || incrementalFilter.routineAt(number) !== undefined,
+  );
   const hidden = log.next - log.first - numbers.length;
   return step(state, [{ type: 'export-log', file, log, numbers, hidden }]);
 }
@@ -457,7 +511,7 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
     case 'moment-chosen':
       return step(state);
     case 'second-passed':
-      return step(addSample(state, event.nowMs));
+      return passSecond(state, event.nowMs);
     case 'watch-prefix':
       return watchPrefix(state, fromBytes(event.prefix));
     case 'watch-widened':
@@ -520,6 +574,10 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
       return applyFilter(state, { ...state.filter, types: nextTypes[state.filter.types] });
     case 'folds-toggled':
       return applyFilter(state, { ...state.filter, folds: toggleFolds(state), showsNoise: false });
+    case 'routine-unfolded':
+      return unfoldRoutine(moveSelection(state, 0), currentRoutine(state));
+    case 'routines-folded':
+      return foldRoutines(state);
     case 'follow-toggled':
       return toggleFollowedKey(state);
     case 'change-revealed':

@@ -4,6 +4,7 @@ import {
   type IncrementalFilter,
 } from '../../keyspace/watch/incremental-filter.js';
 import type { LoggedChange } from '../../keyspace/watch/log-entry.js';
+import type { Routine } from '../../keyspace/watch/routines/routine.js';
 import type { LogEntries } from '../../keyspace/watch/watch-log.js';
 import type { WatchPause, WatchState } from './state.js';
 
@@ -173,6 +174,12 @@ export function settleSelection(state: WatchState): WatchState {
   return pause === undefined ? state : { ...state, pause: { ...pause, wanted: pause.selected } };
 }
 
+/** Returns the routine that the current row stands for. */
+export function currentRoutine(state: WatchState): Routine | undefined {
+  const number = currentEntry(state);
+  return number === undefined ? undefined : listedLog(state).incrementalFilter?.routineAt(number);
+}
+
 /** Returns the change that keys act on. */
 export function currentChange(state: WatchState): LoggedChange | undefined {
   if (state.dialog?.kind === 'change') {
@@ -180,5 +187,5 @@ export function currentChange(state: WatchState): LoggedChange | undefined {
   }
   const number = currentEntry(state);
   const entry = number === undefined ? undefined : listedLog(state).log?.at(number);
-  return entry?.kind === 'change' ? entry : undefined;
+  return entry?.kind === 'change' && currentRoutine(state) === undefined ? entry : undefined;
 }

@@ -9,6 +9,7 @@ import type { LoggedChange } from '../../keyspace/watch/log-entry.js';
 import type { LogPosition } from '../../keyspace/watch/log-position.js';
 import type { PodScope } from '../../keyspace/watch/pod-scope.js';
 import type { ChangeRates } from '../../keyspace/watch/rates.js';
+import type { FoldedChanges, RoutineIndex } from '../../keyspace/watch/routines/routine-index.js';
 import type { FrozenLog, LogEntries, WatchLogView } from '../../keyspace/watch/watch-log.js';
 import { noiseRules } from '../../kubernetes/codec/noise-rules.js';
 import type { LoadStep } from '../../triage/evidence/load/cluster-load.js';
@@ -60,6 +61,10 @@ export interface WatchState {
   readonly version: number;
   /** Knows which entries the filter shows. It is mutable, like the log. */
   readonly incrementalFilter: IncrementalFilter | undefined;
+  /** Knows which changes are routine, for all lists. It is mutable, like the log. */
+  readonly routines: RoutineIndex | undefined;
+  /** The past changes that are folded in this list: `routines.past`, without what the operator has unfolded. */
+  readonly folded: FoldedChanges | undefined;
   /** Counts what changes most, independent of the log. */
   readonly rates: ChangeRates | undefined;
   readonly stream: WatchStream;
@@ -129,6 +134,8 @@ export type WatchEvent =
   | { readonly type: 'watch-widened' }
   | { readonly type: 'types-cycled' }
   | { readonly type: 'folds-toggled' }
+  | { readonly type: 'routine-unfolded' }
+  | { readonly type: 'routines-folded' }
   | { readonly type: 'follow-toggled' }
   | { readonly type: 'change-revealed' }
   | DialogEvent;
@@ -195,6 +202,8 @@ export const initialWatch: WatchState = {
   log: undefined,
   version: 0,
   incrementalFilter: undefined,
+  routines: undefined,
+  folded: undefined,
   rates: undefined,
   stream: { kind: 'starting' },
   pause: undefined,

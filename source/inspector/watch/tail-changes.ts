@@ -8,6 +8,8 @@ import {
 } from '../../keyspace/watch/log-excerpt.js';
 import { isPastChange } from '../../keyspace/watch/pod-news.js';
 import type { PodScope } from '../../keyspace/watch/pod-scope.js';
+import type { Routine } from '../../keyspace/watch/routines/routine.js';
+import type { RoutineIndex } from '../../keyspace/watch/routines/routine-index.js';
 import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
 import { listNodeTerms, splitFilter } from '../../kubernetes/objects/list-filter.js';
 import { isTailNarrowed, selectedTailLine, type TailState } from './tail.js';
@@ -18,6 +20,9 @@ export interface TailChanges {
   readonly gap: WatchLogView['lastGap'];
   /** Earlier changes take the place of the edge, so a new edge needs a new search. */
   readonly edge: WatchLogView['edge'];
+  /** The excerpts are searched again if other changes are folded than when they were made. */
+  readonly corrections: number;
+  readonly routines: readonly Routine[];
   readonly selected: LogExcerpt;
   /** Undefined if the selection is the whole scope. */
   readonly others: LogExcerpt | undefined;
@@ -28,6 +33,7 @@ interface TailPane {
   readonly tail: TailState;
   readonly tailChanges: TailChanges | undefined;
   readonly log: WatchLogView | undefined;
+  readonly routines?: RoutineIndex | undefined;
   readonly rows: number;
   readonly columns: number;
 }
@@ -94,6 +100,7 @@ export function needsSearch(state: TailPane, mayLag: boolean): boolean {
 /** An excerpt keeps enough entries for any terminal. */
 const entriesMax = 80;
 const readingMs = 1_000;
+const noRoutines: readonly Routine[] = [];
 
 /** True while the entries come faster than anyone reads. They then stay for a second, which also saves describing the others. */
 function isHeld({ entries }: LogExcerpt, nowMs: number): boolean {
@@ -116,14 +123,17 @@ export function searchChanges(state: TailPane, nowMs: number): TailChanges | und
   }
   const known = tailChanges?.log === log ? tailChanges : undefined;
   const { lastGap: gap, edge } = log;
-  const isValid = known !== undefined && known.gap === gap && !hasNewEdge(known, log);
-  const high = tail.isPaused && known ? known.selected.high : log.next;
+  const paused = tail.isPaused ? known : undefined;
+  const { corrections = 0, routines = noRoutines } = paused ?? state.routines ?? {};
+  const isValid =
+    known !== undefined && known.gap === gap && known.corrections === corrections && !hasNewEdge(known, log);
+  const high = paused?.selected.high ?? log.next;
   const update = (last: LogExcerpt | undefined, scope: PodScope, except?: PodScope): LogExcerpt => {
     const isKept = last !== undefined && isValid && isSame(last.scope, scope) && isSame(last.except, except);
     const excerpt = isKept ? last : beginExcerpt(high, scope, except);
     return isHeld(excerpt, nowMs)
       ? excerpt
-      : extendExcerpt(excerpt, log, Math.max(high, excerpt.high), entriesMax);
+      : extendExcerpt(excerpt, log, Math.max(high, excerpt.high), entriesMax, state.routines);
   };
   const scopes = findListedScopes(state);
   const selected = update(known?.selected, scopes.selected);
@@ -133,6 +143,8 @@ export function searchChanges(state: TailPane, nowMs: number): TailChanges | und
       log,
       gap,
       edge,
+      corrections,
+      routines,
       selected,
       others: beginExcerpt(high, scopes.whole, scopes.selected),
       isSearching: false,
@@ -142,5 +154,5 @@ export function searchChanges(state: TailPane, nowMs: number): TailChanges | und
     ? undefined
     : update(known?.others, scopes.whole, scopes.selected);
   const isSearching = [selected, others].some((each) => each && hasOlderEntries(each, log, entriesMax));
-  return { log, gap, edge, selected, others, isSearching };
+  return { log, gap, edge, corrections, routines, selected, others, isSearching };
 }

@@ -60,6 +60,7 @@ export type TailEvent =
   | { readonly type: 'tail-log-lines-toggled' }
   | { readonly type: 'tail-entered' }
   | { readonly type: 'tail-left' }
+  | { readonly type: 'tail-closed' }
   | { readonly type: 'tail-filter-typed'; readonly text: string; readonly isTyping: boolean };
 
 export type TailEffect =
@@ -226,6 +227,8 @@ export function reduceTail(state: TailState, event: TailEvent, room: TailRoom): 
     }
     case 'tail-toggled':
       return state.isShown ? hideTail(state) : showTail(state);
+    case 'tail-closed':
+      return hideTail(state);
     case 'tail-ticked': {
       const next = { ...state, picture: event.picture, layout: event.layout };
       return step(state.isPaused ? state : adoptLayout(next, room));

@@ -1,7 +1,7 @@
 import { describeValue } from '../../kubernetes/codec/describe.js';
-import { selectFields } from '../../kubernetes/codec/field-selection.js';
+import { type FieldSelection, selectFields } from '../../kubernetes/codec/field-selection.js';
 import { type RegistryKey, registryKey } from '../../kubernetes/codec/registry-key.js';
-import { textAt } from '../../kubernetes/codec/tree.js';
+import { type KubeMap, textAt } from '../../kubernetes/codec/tree.js';
 import type { LoggedChange } from './log-entry.js';
 
 /**
@@ -17,6 +17,12 @@ export function findChangedObject(change: LoggedChange): RegistryKey | undefined
   return registryKey(change.key, findIdentifyingValue(change));
 }
 
+/** Returns the selected fields of a value; undefined if it is no Kubernetes object. */
+export function readTree(value: Uint8Array | undefined, selection: FieldSelection): KubeMap | undefined {
+  const object = value && describeValue(value, selection);
+  return object?.kind === 'object' ? object.tree : undefined;
+}
+
 const nodeFields = selectFields(['spec.nodeName']);
 
 /** Returns the node of a changed pod, or the name of a changed Node; empty for any other change. */
@@ -26,6 +32,5 @@ export function findNodeOfChange(change: LoggedChange): string {
     return place.name;
   }
   const value = place?.resource === 'pods' ? (change.after ?? change.before) : undefined;
-  const pod = value && describeValue(value, nodeFields);
-  return pod?.kind === 'object' ? textAt(pod.tree, 'spec', 'nodeName') : '';
+  return textAt(readTree(value, nodeFields), 'spec', 'nodeName');
 }

@@ -8,12 +8,14 @@ import type { ChangeReader } from './filter-terms.js';
 import type { LoggedChange } from './log-entry.js';
 import { isCleared } from './log-position.js';
 import { estimateCost, mayBeInScope } from './pod-scope.js';
+import type { Routine } from './routines/routine.js';
+import type { FoldedChanges } from './routines/routine-index.js';
 import { hasFigure, readVisibleWords } from './visible-words.js';
 import type { LogEntries } from './watch-log.js';
 
 /** Applies a filter to the log a part at a time, so that the keyboard never waits for it. */
 
-const marks = { shown: 1, filtered: 2, folded: 3, unchecked: 4, cleared: 5 } as const;
+const marks = { shown: 1, filtered: 2, folded: 3, unchecked: 4, cleared: 5, routine: 6 } as const;
 
 /**
  * The maximum cost of one pass over the log, in bytes read and steps of patterns. That is about 5 ms. The
@@ -60,6 +62,7 @@ export const readChange: ChangeReader = {
 export class IncrementalFilter {
   readonly #log: LogEntries;
   readonly #filter: WatchFilter;
+  readonly #folded: FoldedChanges | undefined;
   readonly #marks: Uint8Array;
   /** The entries from here … */
   #low: number;
@@ -72,7 +75,9 @@ export class IncrementalFilter {
   #unchecked = 0;
   #unseen = 0;
 
-  constructor(log: LogEntries, filter: WatchFilter) {
+  /** @param folded has no effect on a filter that asks for certain changes, which shows each of them */
+  constructor(log: LogEntries, filter: WatchFilter, folded?: FoldedChanges) {
+    this.#folded = isFiltering(filter) || filter.cleared ? undefined : folded;
     this.#log = log;
     this.#filter = filter;
     this.#marks = new Uint8Array(log.capacity);
@@ -83,7 +88,7 @@ export class IncrementalFilter {
 
   /** Returns a filter for a log that was frozen just now. It starts with the verdicts of this filter. */
   copyFor(frozen: LogEntries): IncrementalFilter {
-    const copy = new IncrementalFilter(frozen, this.#filter);
+    const copy = new IncrementalFilter(frozen, this.#filter, this.#folded);
     copy.#marks.set(this.#marks);
     copy.#low = this.#low;
     copy.#high = this.#high;
@@ -124,6 +129,11 @@ export class IncrementalFilter {
 
   isShown(number: number): boolean {
     return number >= this.#log.first && number < this.#log.next && this.#markOf(number) === marks.shown;
+  }
+
+  /** Returns the routine whose row stands for an entry. */
+  routineAt(number: number): Routine | undefined {
+    return this.#folded?.get(number);
   }
 
   /** Judges new entries, then older entries, until the cost reaches its limit. */
@@ -179,6 +189,9 @@ export class IncrementalFilter {
   #verdictOf(number: number): keyof typeof marks {
     if (isFolded(this.#log.noiseAt(number), this.#filter)) {
       return 'folded';
+    }
+    if ((this.routineAt(number)?.number ?? number) !== number) {
+      return 'routine';
     }
     const { scope, cleared } = this.#filter;
     const entry = cleared || isFiltering(this.#filter) ? this.#log.peek(number) : undefined;

@@ -1,6 +1,7 @@
 import type { LogEntry } from './log-entry.js';
 import { createNewsTest, isPastChange, isSummarized } from './pod-news.js';
 import { estimateCost, isInScope, mayBeInScope, type PodScope } from './pod-scope.js';
+import type { RoutineIndex } from './routines/routine-index.js';
 import type { WatchLogView } from './watch-log.js';
 
 /** The newest changes of a scope. They are copies, so they stay when a flood of other changes overwrites the log. */
@@ -28,8 +29,19 @@ const copyCost = 20;
 /** Judging a past change decodes both of its values. */
 const newsCost = 30;
 
+interface ExcerptSource {
+  readonly log: WatchLogView;
+  /** A list of many pods leaves out the changes that are folded. */
+  readonly routines?: RoutineIndex | undefined;
+}
+
 /** Searches from `high` down to `low`, until it has `count` entries. Its result has the `low` that it has reached. */
-function search(log: WatchLogView, range: LogExcerpt, count: number, limit: number): LogExcerpt {
+function search(
+  { log, routines }: ExcerptSource,
+  range: LogExcerpt,
+  count: number,
+  limit: number,
+): LogExcerpt {
   const { scope, except } = range;
   const isNews = createNewsTest(range.entries);
   const isWanted = (entry: LogEntry): boolean =>
@@ -38,6 +50,7 @@ function search(log: WatchLogView, range: LogExcerpt, count: number, limit: numb
         !(except && isInScope(entry, except)) &&
         (!isSummarized(scope) || isNews(entry))
       : entry.kind !== 'started' && except === undefined && isNews(entry);
+  const folding = isSummarized(scope) ? routines : undefined;
   const valueCost = copyCost + estimateCost(except ?? scope);
   const entries: LogEntry[] = [];
   const end = Math.max(range.low, log.first);
@@ -45,7 +58,8 @@ function search(log: WatchLogView, range: LogExcerpt, count: number, limit: numb
   for (let cost = 0; low > end && entries.length < count && cost < limit; cost += 1) {
     low -= 1;
     const key = log.keyAt(low);
-    const entry = key === undefined || mayBeInScope(key, scope) ? log.at(low) : undefined;
+    const isCandidate = key === undefined || (mayBeInScope(key, scope) && !folding?.isFolded(low));
+    const entry = isCandidate ? log.at(low) : undefined;
     if (entry !== undefined) {
       cost += valueCost + (isPastChange(entry) ? newsCost : 0);
       if (isWanted(entry)) {
@@ -77,12 +91,18 @@ function concatenate(older: readonly LogEntry[], newer: readonly LogEntry[]): re
  * Adds the entries before `high`, and some older entries while it has fewer than `count`. An excerpt has no gaps: if
  * the search does not reach the earlier entries, it drops them.
  */
-export function extendExcerpt(known: LogExcerpt, log: WatchLogView, high: number, count: number): LogExcerpt {
-  const newer = search(log, { ...known, low: known.high, high }, count, costMax.newer);
+export function extendExcerpt(
+  known: LogExcerpt,
+  log: WatchLogView,
+  high: number,
+  count: number,
+  routines?: RoutineIndex,
+): LogExcerpt {
+  const newer = search({ log, routines }, { ...known, low: known.high, high }, count, costMax.newer);
   const next = newer.low === known.high ? join(known, newer) : newer;
   if (hasOlderEntries(next, log, count)) {
     const missing = count - next.entries.length;
-    return join(search(log, { ...next, low: 0, high: next.low }, missing, costMax.older), next);
+    return join(search({ log, routines }, { ...next, low: 0, high: next.low }, missing, costMax.older), next);
   }
   const entries = next.entries.slice(-count);
   return next.entries.length > count ? { ...next, entries, oldest: entries[0] } : next;

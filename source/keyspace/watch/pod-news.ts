@@ -3,15 +3,14 @@
  * pod would fill the few rows with the last seconds.
  */
 
-import { describeValue } from '../../kubernetes/codec/describe.js';
-import { type FieldSelection, selectFields } from '../../kubernetes/codec/field-selection.js';
-import { type KubeMap, listAt, valueAt } from '../../kubernetes/codec/tree.js';
+import { selectFields } from '../../kubernetes/codec/field-selection.js';
+import { listAt, valueAt } from '../../kubernetes/codec/tree.js';
 import { summarizePod } from '../../kubernetes/objects/tables/pods.js';
 import { isConditionTrue, isSet, numberAt } from '../../kubernetes/objects/tables/read-fields.js';
 import { findChangeCause } from '../../kubernetes/tail/change-cause.js';
 import { podFields } from '../../kubernetes/tail/pod-facts.js';
 import { readWriteTime } from '../history/log/write-time.js';
-import { findChangedObject } from './changed-object.js';
+import { findChangedObject, readTree } from './changed-object.js';
 import type { LogEntry, LoggedChange } from './log-entry.js';
 import type { PodScope } from './pod-scope.js';
 
@@ -21,11 +20,6 @@ const workloadSelection = selectFields([
   'status.observedGeneration',
   'status.conditions',
 ]);
-
-function readTree(value: Uint8Array | undefined, selection: FieldSelection): KubeMap | undefined {
-  const object = value && describeValue(value, selection);
-  return object?.kind === 'object' ? object.tree : undefined;
-}
 
 function isPodFailure({ before, after }: LoggedChange): boolean {
   const pod = readTree(after, podSelection);

@@ -33,6 +33,8 @@ export interface FrozenLog extends LogEntries {
 
 /** A log for reading. */
 export interface WatchLogView extends LogEntries {
+  /** The number of the first entry of the watch. The entries before it are the past that was read afterwards. */
+  readonly start: number;
   /** Bytes of the keys and values that are kept. */
   readonly bytes: number;
   /** The number of all changes so far. */
@@ -60,6 +62,7 @@ const findNoise = (entry: LogEntry): string | undefined => ('noise' in entry ? e
  * changes leaves nothing for the garbage collector.
  */
 export class WatchLog implements WatchLogView {
+  readonly start: number;
   readonly #limits: LogLimits;
   readonly #packed: PackedChanges;
   /** Marks by their numbers. All other entries are changes. */
@@ -81,6 +84,7 @@ export class WatchLog implements WatchLogView {
 
   /** @param first the number of the first entry, which is also the most entries that can be put before it */
   constructor(limits: LogLimits = logLimits, first = 0) {
+    this.start = first;
     this.#first = first;
     this.#next = first;
     this.#limits = limits;

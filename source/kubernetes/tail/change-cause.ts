@@ -1,28 +1,52 @@
 /** Says why a pod failed in one change. It has no events, so it names only what the pod's own status holds. */
 
-import { minuteMs } from '../../base/text/quantities.js';
+import { clockTime, minuteMs, secondMs } from '../../base/text/quantities.js';
 import type { KubeMap } from '../codec/tree.js';
-import { type ContainerFacts, type PodFacts, readPod } from './pod-facts.js';
+import { type ContainerExit, type ContainerFacts, type PodFacts, readPod } from './pod-facts.js';
 import { describeExit } from './pod-trouble.js';
 
 /** Each text is empty if the change has none. */
 export interface ChangeCause {
   /** `exit 137 (SIGKILL), restarted` */
   readonly crash: string;
+  /** Why Kubernetes has begun to end the pod: `evicted`, `preempted`. */
+  readonly disruption: string;
   /** The new message of Kubernetes about a wait or an eviction. */
   readonly message: string;
 }
+
+/** The kubelet reports a crash late if the API server is down. The time of the change is then not the time of the crash. */
+const lateMs = 15 * secondMs;
 
 const unnamed = { key: '', namespace: '', name: '', uid: '', labels: new Map(), isSelected: true };
 
 const readFacts = (pod: KubeMap): PodFacts =>
   readPod({ ...unnamed, createdMs: undefined, owner: undefined }, pod);
 
+/** True if the pod has failed, was evicted or cannot be scheduled, or if a container has crashed or cannot start. */
+export function hasPodTrouble(pod: KubeMap): boolean {
+  const { stage, containers, disruption, unscheduled } = readFacts(pod);
+  return stage === 'failed' || containers.length > 0 || (disruption ?? unscheduled) !== undefined;
+}
+
+const nameDisruption = ({ disruption }: PodFacts): string =>
+  disruption?.reason.replace(/^[A-Z][a-z]+$/u, (word) => word.toLowerCase()) ?? '';
+
 function findMessage({ disruption, unscheduled, containers }: PodFacts): string {
   const waiting = containers.find(
     (each) => each.waiting && each.waiting.reason !== 'CrashLoopBackOff',
   )?.waiting;
   return (disruption ?? unscheduled ?? waiting)?.message ?? '';
+}
+
+function describeEnd(exit: ContainerExit, { name, label }: ContainerFacts, writtenMs = 0): string {
+  // Only an event can prove the reboot.
+  if (exit.isLost) {
+    return `${label || 'container'} lost, as in a reboot`;
+  }
+  const { finishedMs = writtenMs } = exit;
+  const time = writtenMs - finishedMs > lateMs ? ` at ${clockTime(finishedMs)}` : '';
+  return `${describeExit(exit)}${label && ` in ${name}`}${time}`;
 }
 
 /**
@@ -34,7 +58,8 @@ export function findChangeCause(
   writtenMs: number | undefined,
 ): ChangeCause {
   const [old, pod] = [before && readFacts(before), readFacts(after)];
-  const describeCrash = ({ name, label, exit, restarts, runningMs }: ContainerFacts): string => {
+  const describeCrash = (container: ContainerFacts): string => {
+    const { name, exit, restarts, runningMs } = container;
     const was = old?.containers.find((each) => each.name === name);
     const isRecent = (atMs = 0): boolean => writtenMs !== undefined && writtenMs - atMs < minuteMs;
     const hasEnded = old ? exit?.finishedMs !== was?.exit?.finishedMs : isRecent(exit?.finishedMs);
@@ -42,14 +67,17 @@ export function findChangeCause(
     if (exit === undefined || !(hasEnded || isRestart)) {
       return '';
     }
-    const end = exit.isLost ? exit.reason : describeExit(exit);
-    return `${end}${label && ` in ${name}`}${isRestart && runningMs !== undefined ? ', restarted' : ''}`;
+    return (
+      describeEnd(exit, container, writtenMs) +
+      (isRestart && runningMs !== undefined && !exit.isLost ? ', restarted' : '')
+    );
   };
   // The kubelet stops the containers of a deleted pod.
   const crashes = pod.stage === 'terminating' ? [] : pod.containers.map(describeCrash);
   const message = findMessage(pod);
   return {
     crash: crashes.find((text) => text !== '') ?? '',
+    disruption: old !== undefined && old.disruption === undefined ? nameDisruption(pod) : '',
     message: old !== undefined && findMessage(old) === message ? '' : message,
   };
 }

@@ -2,6 +2,7 @@
 
 import { type Event, Event_EventType, KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
+import { filterAsync } from '../../../base/collections.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { hourMs } from '../../../base/text/quantities.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
@@ -13,6 +14,8 @@ import { type LogEntry, type LoggedChange, wholeBytesMax } from '../../../keyspa
 import { toLoggedChange } from '../../../keyspace/watch/logged-change.js';
 import { copyChange } from '../../../keyspace/watch/packed-changes.js';
 import { createNewsTest } from '../../../keyspace/watch/pod-news.js';
+import type { Routine } from '../../../keyspace/watch/routines/routine.js';
+import { foldPast } from '../../../keyspace/watch/routines/routine-index.js';
 import type { HistoryGap } from '../../../kubernetes/objects/history-gap.js';
 import type { ObjectChange, StoredObject } from '../../../kubernetes/objects/object-source.js';
 import type { CommandIo } from '../../shared/command.js';
@@ -34,6 +37,8 @@ interface Received {
 export class TailChanges {
   /** Oldest first. No selected change between the first entry and the last is missing, unless a mark says so. */
   entries: readonly LogEntry[] = [];
+  /** The routines of the past, whose changes are not among the entries. */
+  routines: readonly Routine[] = [];
   /** False until the past is read, or has failed. */
   hasPast = false;
   readonly #objects: OpenObjects;
@@ -82,9 +87,15 @@ export class TailChanges {
         nowMs: this.#io.now(),
       }),
     );
+    const folded = foldPast(entries);
+    const routines = await filterAsync([...new Set(folded.values())], ({ last }) =>
+      this.#isSelected(last, signal),
+    );
+    this.routines = this.#isAtSeam ? routines : [];
+    const unfolded = entries.filter((_, at) => !routines.some(({ id }) => id === folded.get(at)?.id));
     const isNews = createNewsTest([]);
     const news: LogEntry[] = [];
-    for (const entry of entries.toReversed()) {
+    for (const entry of unfolded.toReversed()) {
       if (
         news.length < entriesMax &&
         isNews(entry) &&
@@ -150,6 +161,7 @@ export class TailChanges {
   #keep(entries: readonly LogEntry[]): void {
     this.#isAtSeam &&= entries.length <= entriesMax;
     this.entries = entries.slice(-entriesMax);
+    this.routines = this.#isAtSeam ? this.routines : [];
   }
 }
 

@@ -115,12 +115,12 @@ export class TailScreen {
     }
   }
 
-  #drawChanges({ entries, hasPast }: TailChanges, rows: number, columns: number): readonly Row[] {
+  #drawChanges({ entries, routines, hasPast }: TailChanges, rows: number, columns: number): readonly Row[] {
     const reach = hasPast ? describeReach(entries[0]) : 'reading earlier changes';
     const { namespace } = this.#subject;
     return [
       headingRow('Changes', [span(reach, 'dim'), span('newest last', 'dim')], columns),
-      ...drawPodChanges(entries, { namespace }, rows - 1, columns),
+      ...drawPodChanges(entries, { namespace }, rows - 1, columns, routines),
     ];
   }
 

@@ -98,7 +98,10 @@ function closeView<Id extends PaneId>(state: AppState, id: Id): readonly AppEven
     return leaving;
   }
   // A history that was opened from a list has no value behind it to return to.
-  const leavesToo = id === 'value' && state.value.isOpenedOnHistory;
+  const isBareHistory = id === 'value' && state.value.isOpenedOnHistory;
+  // A pod tail that another pane has opened returns to that pane.
+  const isWholeTail = id === 'watch' && state.watch.tail.isShown && state.watch.tail.opened === undefined;
+  const leavesToo = isBareHistory || isWholeTail;
   return [domainEvent(id, closing), ...(leavesToo ? (leaving ?? []) : [])];
 }
 

@@ -4,7 +4,7 @@ import type { Binding, ShortcutRefusal } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import { advise } from '../../keymap/refusal.js';
 import type { Subject } from '../../keymap/subject.js';
-import { currentChange } from '../selection.js';
+import { currentChange, currentRoutine } from '../selection.js';
 import type { WatchEvent, WatchState } from '../state.js';
 import { countWorkloadRows, isTailNarrowed, placeCursor, selectedPodKey, selectedTailLine } from '../tail.js';
 
@@ -22,8 +22,17 @@ function explainNoSelection(state: WatchState): string | undefined {
   return currentChange(state) === undefined ? 'No change is selected.' : undefined;
 }
 
+const isOnRoutine = (state: WatchState): boolean =>
+  !state.tail.isShown && currentRoutine(state) !== undefined;
+
+const hasUnfolded = ({ tail, folded, routines, filter }: WatchState): boolean =>
+  !tail.isShown && !isFiltering(filter) && (folded?.size ?? 0) < (routines?.past?.size ?? 0);
+
 function explainNoDetail(state: WatchState): string | undefined {
   const { tail } = state;
+  if (isOnRoutine(state)) {
+    return undefined;
+  }
   return tail.isShown && tail.opened !== undefined && selectedTailLine(tail, state)?.objectKey === undefined
     ? 'Select one pod or a workload first.'
     : explainNoSelection(state);
@@ -35,9 +44,12 @@ function isOnPod(state: WatchState): boolean {
   return podKey !== undefined && podKey === key;
 }
 
-const openDetail = ({ tail }: WatchState): readonly WatchEvent[] => [
-  { type: tail.isShown ? 'tail-entered' : 'detail-opened' },
-];
+function openDetail(state: WatchState): readonly WatchEvent[] {
+  if (state.tail.isShown) {
+    return [{ type: 'tail-entered' }];
+  }
+  return [{ type: isOnRoutine(state) ? 'routine-unfolded' : 'detail-opened' }];
+}
 
 /** The shortcuts of the list of changes and of the pod tail. The selected pod or change adds its own actions. */
 export const watchBindings: readonly Binding<WatchState, WatchEvent>[] = [
@@ -76,8 +88,13 @@ export const watchBindings: readonly Binding<WatchState, WatchEvent>[] = [
     keys: ['return'],
     action: 'watch.detail',
     description:
-      'show the details of the change: its diff, writer and time; in the pod tail, show all pods of the workload',
-    hint: ({ tail }) => (tail.isShown ? (tail.opened === undefined ? 'pods' : undefined) : 'detail'),
+      'show the details of the change: its diff, writer and time; unfold a routine; in the pod tail, show all pods of the workload',
+    hint: (state) => {
+      if (state.tail.isShown) {
+        return state.tail.opened === undefined ? 'pods' : undefined;
+      }
+      return isOnRoutine(state) ? 'unfold' : 'detail';
+    },
     disabled: explainNoDetail,
     run: openDetail,
   },
@@ -165,26 +182,32 @@ export const watchBindings: readonly Binding<WatchState, WatchEvent>[] = [
     keys: ['escape'],
     action: 'watch.clear-filter',
     description:
-      'show the cleared changes, or clear the filter; in the pod tail, show the changes of all workloads again',
-    hint: ({ tail, filter }) => {
+      'show the cleared changes, clear the filter, or fold the routines again; in the pod tail, show the changes of all workloads again',
+    hint: (state) => {
+      const { tail, filter } = state;
       if (filter.cleared) {
         return 'show cleared';
       }
       if (tail.isShown) {
         return tail.opened === undefined && tail.filter === '' ? 'all workloads' : 'back';
       }
-      return filter.scope && 'back';
+      return hasUnfolded(state) ? 'fold' : filter.scope && 'back';
     },
-    disabled: ({ tail, filter }) => {
+    disabled: (state) => {
+      const { tail, filter } = state;
       const isNarrowed = tail.isShown ? isTailNarrowed(tail) : isFiltering(filter);
-      return isNarrowed || filter.cleared ? undefined : 'Nothing is filtered.';
+      return isNarrowed || filter.cleared || hasUnfolded(state) ? undefined : 'Nothing is filtered.';
     },
-    run: ({ tail, filter }) => {
+    run: (state) => {
+      const { tail, filter } = state;
       if (filter.cleared) {
         return [{ type: 'list-restored' }];
       }
       if (tail.isShown) {
         return [{ type: 'tail-left' }];
+      }
+      if (hasUnfolded(state)) {
+        return [{ type: 'routines-folded' }];
       }
       return [{ type: isFiltering({ ...filter, scope: undefined }) ? 'filter-cleared' : 'tail-toggled' }];
     },

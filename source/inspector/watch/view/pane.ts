@@ -11,6 +11,7 @@ import { changeRow } from '../../../keyspace/watch/rows/change-row.js';
 import { markRow, summarizeReset } from '../../../keyspace/watch/rows/mark-row.js';
 import { markerRow } from '../../../keyspace/watch/rows/marker-row.js';
 import { nameSpans, nameWidth, shortKeyName } from '../../../keyspace/watch/rows/name-spans.js';
+import { routineRow } from '../../../keyspace/watch/rows/routine-row.js';
 import type { LogEntries } from '../../../keyspace/watch/watch-log.js';
 import { explainNoMatch } from '../../../kubernetes/objects/list-filter.js';
 import { messageLines } from '../../components/message-lines.js';
@@ -245,7 +246,7 @@ function addMarkerLines(
 
 function logLines(state: WatchState, size: PaneSize): readonly PaneLine[] {
   const shown = shownEntries(state);
-  const { log } = listedLog(state);
+  const { log, incrementalFilter } = listedLog(state);
   if (log === undefined) {
     return [];
   }
@@ -256,7 +257,9 @@ function logLines(state: WatchState, size: PaneSize): readonly PaneLine[] {
       return [];
     }
     const selected = state.pause?.selected === number;
-    return [{ key: `${number} ${entry.kind}`, row: drawEntry(number, entry), selected }];
+    const routine = incrementalFilter?.routineAt(number);
+    const row = routine ? routineRow(routine, size.columns) : drawEntry(number, entry);
+    return [{ key: `${number} ${entry.kind}`, row, selected }];
   });
   const lines = addMarkerLines(state, shown, entryLines, size.columns);
   const hasChange = shown.some((number) => log.peek(number)?.kind === 'change');
@@ -346,7 +349,7 @@ export const watchPane: PaneModel<WatchState, WatchEvent> = {
   footer: ['escape', 'p', 'space', 'return', 'u', '/', 'W', 'd', 'D', 'l', 'y', 'h', 'c'],
   close: ({ tail, filter }) => {
     if (tail.isShown) {
-      return tail.opened && { type: 'tail-left' };
+      return { type: tail.opened ? 'tail-left' : 'tail-closed' };
     }
     return filter.scope && { type: 'tail-toggled' };
   },

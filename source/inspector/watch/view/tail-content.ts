@@ -7,8 +7,14 @@ import type { LogEntry } from '../../../keyspace/watch/log-entry.js';
 import type { LogExcerpt } from '../../../keyspace/watch/log-excerpt.js';
 import { isCleared } from '../../../keyspace/watch/log-position.js';
 import { nameScope } from '../../../keyspace/watch/pod-scope.js';
+import type { Routine } from '../../../keyspace/watch/routines/routine.js';
 import type { Marker } from '../../../keyspace/watch/rows/marker-row.js';
-import { describeReach, drawPodChanges, headingRow } from '../../../keyspace/watch/rows/pod-changes.js';
+import {
+  describeReach,
+  drawPodChanges,
+  headingRow,
+  isPodRoutine,
+} from '../../../keyspace/watch/rows/pod-changes.js';
 import { markGone, withGoneRow } from '../../components/list-cursor.js';
 import { messageLines } from '../../components/message-lines.js';
 import type { PaneContent, PaneLine, PaneSize } from '../../components/pane-model.js';
@@ -88,10 +94,19 @@ function listEntries(state: WatchState, { entries }: LogExcerpt): readonly (LogE
   return insertMarkers<LogEntry | Marker>(kept, placeMarkers(state, kept), (marker) => marker);
 }
 
+const listRoutines = (
+  { tailChanges, filter }: WatchState,
+  excerpt: LogExcerpt | undefined,
+): readonly Routine[] =>
+  (tailChanges?.routines ?? []).filter(
+    (routine) => excerpt && isPodRoutine(routine, excerpt.scope) && !isCleared(routine.last, filter.cleared),
+  );
+
 /** Says why no change is listed. Empty if there are changes. */
-export function explainNoChanges({ stream, file, tailChanges }: WatchState): Span {
+export function explainNoChanges(state: WatchState): Span {
+  const { stream, file, tailChanges } = state;
   const { entries = [], oldest } = tailChanges?.selected ?? {};
-  if (entries.some(({ kind }) => kind !== 'edge')) {
+  if (entries.some(({ kind }) => kind !== 'edge') || listRoutines(state, tailChanges?.selected).length > 0) {
     return span('');
   }
   if ('reason' in stream) {
@@ -137,18 +152,26 @@ function tailChangeLines(state: WatchState, { rows, columns }: PaneSize): readon
   const top = [...head, ...(none.text === '' ? [] : [[none]])];
   const own = [
     ...top,
-    ...drawPodChanges(listEntries(state, selected), selected.scope, rows - top.length, columns),
+    ...drawPodChanges(
+      listEntries(state, selected),
+      selected.scope,
+      rows - top.length,
+      columns,
+      listRoutines(state, selected),
+    ),
   ];
   const gap = rows - own.length >= spaciousRows ? [[]] : [];
   const left = rows - own.length - gap.length;
   const otherEntries = others === undefined ? [] : listEntries(state, others);
+  const otherRoutines = listRoutines(state, others);
+  const hasOthers = otherRoutines.length > 0 || otherEntries.some(({ kind }) => kind !== 'marker');
   const rest =
-    others === undefined || otherEntries.every(({ kind }) => kind === 'marker') || left < otherRowsMin
+    others === undefined || !hasOthers || left < otherRowsMin
       ? []
       : [
           ...gap,
           heading('Other changes', others, [hintRow('p', 'open')]),
-          ...drawPodChanges(otherEntries, others.scope, left - 1, columns),
+          ...drawPodChanges(otherEntries, others.scope, left - 1, columns, otherRoutines),
         ];
   return [
     ...own.map((row, at) => ({ key: `change ${at}`, row, shortcut })),

@@ -1,5 +1,5 @@
 import { memo, type ReactNode } from 'react';
-import { describeReach } from '../../../keyspace/watch/rows/pod-changes.js';
+import { describeReach, isPodRoutine } from '../../../keyspace/watch/rows/pod-changes.js';
 import { areShallowEqual } from '../../components/equality.js';
 import { Pane, type PaneSlotProps } from '../../components/pane.js';
 import { paneRoom } from '../../components/screen-room.js';
@@ -11,12 +11,13 @@ import { explainNoChanges } from './tail-content.js';
 /** There is a new sample every second, but only a change of the rate is visible. */
 function pickVisible(state: WatchState): object {
   if (state.tail.isShown) {
-    const { selected, others } = state.tailChanges ?? {};
+    const { selected, others, routines = [] } = state.tailChanges ?? {};
     const changes = [
       selected?.scope,
       selected?.entries,
       // A full list of the selection gets a new, empty list of the others with each tick.
       ...(others?.entries.length ? [others.scope, others.entries] : []),
+      ...routines.filter((routine) => isPodRoutine(routine, {})),
       state.markers,
       state.filter.cleared,
       describeReach(selected?.oldest),

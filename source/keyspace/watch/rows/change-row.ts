@@ -119,10 +119,26 @@ function figuresRow({ size, revision }: LoggedChange, columns: Columns): Row {
 const keepSignColour = ({ text, tone, bold, isValue }: Span): Span =>
   isValue ? { text, isValue } : span(text, bold === true ? tone : undefined);
 
+const chooseColumns = (width: number): Columns =>
+  layouts.find(([widthMin]) => width >= widthMin)?.[1] ?? narrowColumns;
+
+/** Draws a row that stands for several changes, with the time of the last. Its words get the columns after the name. */
+export function summaryRow(last: LoggedChange, name: KeyName, parts: Row, width: number): Row {
+  const columns = chooseColumns(width);
+  const lead = [
+    span(`${timeText(last, columns.hasMilliseconds)} `, 'dim'),
+    span('×', 'accent', true),
+    blank,
+    ...nameSpans(name, columns.name - 1),
+    blank,
+  ];
+  return fitRow([...lead, ...fitParts(parts, Math.max(wordsMin, width - rowWidth(lead)))], width);
+}
+
 /** Returns a row of exactly `width` cells. */
 export function changeRow(change: LoggedChange, width: number, options: RowOptions = {}): Row {
   const { name = shortKeyName(change.key, findIdentifyingValue(change)), count = 1, isFleeting } = options;
-  const columns = layouts.find(([widthMin]) => width >= widthMin)?.[1] ?? narrowColumns;
+  const columns = chooseColumns(width);
   const [sign, tone] = signs[change.type];
   const lead = [span(`${timeText(change, columns.hasMilliseconds)} `, 'dim'), span(sign, tone, true), blank];
   const figures = figuresRow(change, columns);

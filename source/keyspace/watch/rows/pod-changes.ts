@@ -7,12 +7,14 @@ import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
 import { findIdentifyingValue } from '../changed-object.js';
 import type { LogEntry, LoggedChange } from '../log-entry.js';
 import { isPastChange, isSummarized, thinOutNews } from '../pod-news.js';
-import type { PodScope } from '../pod-scope.js';
+import { mayBeInScope, type PodScope } from '../pod-scope.js';
+import { chooseRoutines, type Routine } from '../routines/routine.js';
 import { changeRow } from './change-row.js';
 import type { KeyName } from './key-name.js';
 import { markRow } from './mark-row.js';
 import { type Marker, markerRow } from './marker-row.js';
 import { shortKeyName } from './name-spans.js';
+import { routineRow } from './routine-row.js';
 import { describeForRow } from './row-words.js';
 
 /** @param hints from long to short. The first that fits is shown. */
@@ -44,15 +46,7 @@ export function describeReach(oldest: LogEntry | undefined): string {
 const namespaceColumnsMin = 100;
 
 /** Leaves out what the heading says already: that these are pods, and their namespace. */
-function nameChange(
-  change: LoggedChange,
-  { isOfSiblings }: Repeats,
-  scope: PodScope,
-  columns: number,
-): KeyName {
-  const { resource, name } = isOfSiblings
-    ? shortKeyName(maskPodSuffix(change.key))
-    : shortKeyName(change.key, findIdentifyingValue(change));
+function shortenName({ resource, name }: KeyName, scope: PodScope, columns: number): KeyName {
   const hasNamespace = scope.namespace === undefined && columns >= namespaceColumnsMin;
   return {
     resource: resource === 'pods' ? undefined : resource,
@@ -74,30 +68,54 @@ function chooseLines(
   return foldRepeats(isCrowded ? thinOutNews(entries, Math.floor(rows / 3)) : entries, rows, isSummary);
 }
 
-/** Returns the rows of the newest entries, oldest first. */
-export const drawPodChanges = (
+function drawLine(repeats: Repeats, scope: PodScope, columns: number): Row {
+  const { entry, count } = repeats;
+  if (entry.kind === 'marker') {
+    return markerRow(entry, columns);
+  }
+  if (entry.kind !== 'change') {
+    return markRow(entry, columns);
+  }
+  const shape = `${columns} ${count}`;
+  const drawn = drawnChanges.get(entry);
+  if (drawn?.shape === shape) {
+    return drawn.row;
+  }
+  const key = repeats.isOfSiblings
+    ? shortKeyName(maskPodSuffix(entry.key))
+    : shortKeyName(entry.key, findIdentifyingValue(entry));
+  const row = changeRow(entry, columns, { name: shortenName(key, scope, columns), count });
+  drawnChanges.set(entry, { shape, row });
+  return row;
+}
+
+/** True if the list of this scope has a row for the routine, in place of its changes. */
+export const isPodRoutine = ({ name, last }: Routine, scope: PodScope): boolean =>
+  name.resource !== undefined && isSummarized(scope) && mayBeInScope(last.key, scope);
+
+/** Returns the rows of the newest entries, oldest first. A routine stands at the place of its last change. */
+export function drawPodChanges(
   entries: readonly (LogEntry | Marker)[],
   scope: PodScope,
   rows: number,
   columns: number,
-): readonly Row[] =>
-  chooseLines(entries, scope, rows).map((repeats) => {
-    const { entry, count } = repeats;
-    if (entry.kind === 'marker') {
-      return markerRow(entry, columns);
-    }
-    if (entry.kind !== 'change') {
-      return markRow(entry, columns);
-    }
-    const shape = `${columns} ${count}`;
-    const drawn = drawnChanges.get(entry);
-    if (drawn?.shape === shape) {
-      return drawn.row;
-    }
-    const row = changeRow(entry, columns, { name: nameChange(entry, repeats, scope, columns), count });
-    drawnChanges.set(entry, { shape, row });
-    return row;
-  });
+  routines: readonly Routine[] = [],
+): readonly Row[] {
+  const all = chooseLines(entries, scope, rows);
+  const chosen = chooseRoutines(routines, rows, all.length).toSorted(
+    (one, other) => other.number - one.number,
+  );
+  const lines = all.length + chosen.length > rows ? chooseLines(entries, scope, rows - chosen.length) : all;
+  const drawn = lines.map((line) => drawLine(line, scope, columns));
+  for (const routine of chosen) {
+    const later = lines.findIndex(
+      ({ entry }) => entry.kind === 'change' && entry.revision > routine.last.revision,
+    );
+    const row = routineRow(routine, columns, shortenName(routine.name, scope, columns));
+    drawn.splice(later < 0 ? lines.length : later, 0, row);
+  }
+  return drawn;
+}
 
 /** The newest of the entries that say the same. */
 interface Repeats {
@@ -109,8 +127,8 @@ interface Repeats {
 
 const maskPodSuffix = (key: ByteString): ByteString => key.replace(/-[^/-]+$/u, '-*');
 
-/** Each turn of a crash loop has a new count. */
-const restartCount = /^restarts .*/gmu;
+/** Each turn of a crash loop has a new count and time. */
+const turnDetails = /(?<=^restarts) .*| at \d\d:\d\d:\d\d/gmu;
 
 /** Pods share a line only for trouble, because a rollout is read pod by pod. Undefined for a change that is never folded. */
 function identifyRepeat(change: LoggedChange, isSummary: boolean): string | undefined {
@@ -121,8 +139,10 @@ function identifyRepeat(change: LoggedChange, isSummary: boolean): string | unde
   if (words === undefined) {
     return undefined;
   }
-  const isFailing = change.key.includes('/pods/') && words.ratings?.includes('critical') === true;
-  const text = words.parts.join('\n').replace(restartCount, 'restarts');
+  const isFailing =
+    change.key.includes('/pods/') &&
+    (words.ratings?.includes('critical') === true || words.parts[0] === 'evicted');
+  const text = words.parts.join('\n').replace(turnDetails, '');
   return `${isFailing ? maskPodSuffix(change.key) : change.key}\n${words.writer}\n${text}`;
 }
 

@@ -29,13 +29,19 @@ function describeState(after: KubeObject): ChangeWords {
 
 function addCause(change: LoggedChange, after: KubeObject, words: ChangeWords): ChangeWords {
   const writtenMs = change.after && readWriteTime(change.after);
-  const { crash, message } = findChangeCause(readObject(change.before)?.tree, after.tree, writtenMs);
-  const ratings = words.parts.map((_, at) => words.ratings?.[at]);
-  const crashes = crash === '' ? [] : [safeText(crash)];
-  const rating = ratings.includes('critical') ? 'critical' : 'warning';
+  const { crash, disruption, message } = findChangeCause(
+    readObject(change.before)?.tree,
+    after.tree,
+    writtenMs,
+  );
+  const rated = words.parts
+    .map((part, at) => ({ part, rating: words.ratings?.[at] }))
+    .filter(({ part }) => disruption === '' || !part.startsWith('DisruptionTarget '));
+  const causes = [disruption, crash].filter((text) => text !== '').map((text) => safeText(text));
+  const worst = words.ratings?.includes('critical') ? 'critical' : 'warning';
   return {
-    parts: [...crashes, ...words.parts, ...(message === '' ? [] : [safeText(message)])],
-    ratings: [...crashes.map(() => rating), ...ratings],
+    parts: [...causes, ...rated.map(({ part }) => part), ...(message === '' ? [] : [safeText(message)])],
+    ratings: [...causes.map(() => worst), ...rated.map(({ rating }) => rating)],
     writer: words.writer,
   };
 }

@@ -12,7 +12,9 @@ import { arrange, findSelected, listShown } from '../../../../source/inspector/o
 import { overviewBindings } from '../../../../source/inspector/overview/view/pane.js';
 import { titleRow } from '../../../../source/inspector/overview/view/tile.js';
 import { initialUndelete, reduceUndelete } from '../../../../source/inspector/undelete/reduce.js';
+import { chooseFolds } from '../../../../source/keyspace/watch/filter.js';
 import type { LoggedChange } from '../../../../source/keyspace/watch/log-entry.js';
+import { RoutineIndex } from '../../../../source/keyspace/watch/routines/routine-index.js';
 import { WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { judge as triageJudge } from '../../../../source/triage/judge.js';
@@ -59,7 +61,8 @@ function logChanges(type: LoggedChange['type'], ...keys: readonly string[]): Ove
     };
     log.push({ kind: 'change', ...change, ...absent, notes: {} });
   }
-  return { type: 'log-changed', log, prefix: '', isLive: true, problem: undefined };
+  const index = new RoutineIndex(log, chooseFolds(''));
+  return { type: 'log-changed', log, index, prefix: '', isLive: true, problem: undefined };
 }
 
 function deletion(revision: number, ageMs: number): RecentEvent {

@@ -10,7 +10,9 @@ import {
 } from '../../../../source/inspector/overview/state.js';
 import { arrange, type PlacedTile } from '../../../../source/inspector/overview/view/arrange.js';
 import { overviewBindings, overviewContent } from '../../../../source/inspector/overview/view/pane.js';
+import { chooseFolds } from '../../../../source/keyspace/watch/filter.js';
 import { toLoggedChange } from '../../../../source/keyspace/watch/logged-change.js';
+import { RoutineIndex } from '../../../../source/keyspace/watch/routines/routine-index.js';
 import { WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
 import { omitObjects } from '../../../../source/triage/collect/kubernetes/observe.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
@@ -87,11 +89,12 @@ const resize = (state: OverviewState, columns: number, screenRows: number, notic
 
 function createLog() {
   const [log, store] = [new WatchLog(), new FakeStore({ ...demoCluster, keys: {} })];
+  const index = new RoutineIndex(log, chooseFolds(''));
   return (key: string, value: string): OverviewEvent => {
     const change = toLoggedChange(store.write(key, value), 0, 1_000);
     assert.ok(change);
     log.push(change);
-    return { type: 'log-changed', log, prefix: '', isLive: true, problem: undefined };
+    return { type: 'log-changed', log, index, prefix: '', isLive: true, problem: undefined };
   };
 }
 

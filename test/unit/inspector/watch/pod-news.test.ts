@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { clockTime } from '../../../../source/base/text/quantities.js';
 import { rowText } from '../../../../source/base/text/rows.js';
 import { describeChange } from '../../../../source/keyspace/watch/describe-change.js';
 import type { LogEntry, LoggedChange } from '../../../../source/keyspace/watch/log-entry.js';
@@ -13,6 +14,7 @@ import { drawPodChanges } from '../../../../source/keyspace/watch/rows/pod-chang
 import { WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
 import { change } from '../../../support/inspector/changes.js';
 import {
+  condition,
   deployment,
   readyStatus,
   replica,
@@ -20,6 +22,7 @@ import {
   type StoredValue,
   stamp,
   waitingStatus,
+  writtenBy,
 } from '../../../support/kubernetes/workloads.js';
 
 const startMs = Date.UTC(2026, 10, 21, 10);
@@ -117,4 +120,34 @@ test('a restart has its cause also if the previous value is older than the histo
 
 test('the words for a pipe have no cause', () => {
   assert.doesNotMatch(describeChange(kill)?.parts.join() ?? '', /137/u);
+});
+
+test('a crash that the kubelet reports late has its own time', () => {
+  const lastState = { terminated: { reason: 'Error', exitCode: 1, finishedAt: stamp(startMs + 10_000) } };
+  const containerStatuses = [{ name: 'app', ready: true, restartCount: 1, lastState }];
+  const status = { ...readyStatus(startMs), containerStatuses };
+  const reported = (afterMs: number): string =>
+    draw(
+      [past(ready('a'), replica('a', startMs, status, writtenBy('kubelet', startMs + afterMs)))],
+      9,
+    ).join();
+  assert.ok(reported(90_000).includes(`exit 1 at ${clockTime(startMs + 10_000)}`), reported(90_000));
+  assert.doesNotMatch(reported(12_000), /exit 1 at/u);
+});
+
+test('a drain is one row for each workload, which says evicted', () => {
+  const conditions = [
+    condition('PodScheduled', 'True', startMs),
+    condition('Ready', 'True', startMs),
+    condition('DisruptionTarget', 'True', startMs, {
+      reason: 'EvictionByEvictionAPI',
+      message: 'Eviction API: evicting',
+    }),
+  ];
+  const drain = ['web-a1-x', 'web-a1-y', 'db-b2-z'].map((name) =>
+    past(ready(name), replica(name, startMs, { ...readyStatus(startMs), conditions })),
+  );
+  const text = draw(drain, 9).join('\n');
+  assert.match(text, /^~ web-a1-\* ×2 evicted.*\n~ db-b2-z evicted.*$/u);
+  assert.doesNotMatch(text, /DisruptionTarget/u);
 });

@@ -57,6 +57,20 @@ describe('the view by workload', () => {
     });
   });
 
+  test('is closed by q, so that 3 then shows the list of changes', async () => {
+    const keys = Object.fromEntries(stuckRollout(startMs).map(({ key, value }) => [key, value]));
+    await withScreen({ client: new FakeClient({ ...demoCluster, keys }).up() }, async (screen) => {
+      await screen.press('0', ':');
+      await screen.type('tail shop');
+      await screen.press('return');
+      assert.match(screen.frame, /Watch ─ pods of shop/u);
+      await screen.press('q');
+      assert.doesNotMatch(screen.frame, /╭ Watch/u);
+      await screen.press('3');
+      assert.match(screen.frame, /Watch ─ everything/u);
+    });
+  });
+
   test('filters pods and changes by node, marks the changes, and clears them', async () => {
     const { key: oldKey, value: old } = replica('web-7d9f-old', 0, readyStatus(0));
     const client = new FakeClient({ ...demoCluster, keys: { [oldKey]: old } }).up();

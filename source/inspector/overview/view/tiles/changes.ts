@@ -3,13 +3,15 @@ import { clockTime, formatNumber } from '../../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../../base/text/safe-text.js';
 import { describeMaskedChange } from '../../../../keyspace/watch/describe-change.js';
 import { isGap, type LoggedMark } from '../../../../keyspace/watch/log-entry.js';
+import { chooseRoutines, type Routine } from '../../../../keyspace/watch/routines/routine.js';
 import { changeRow } from '../../../../keyspace/watch/rows/change-row.js';
 import { markRow } from '../../../../keyspace/watch/rows/mark-row.js';
+import { routineRow } from '../../../../keyspace/watch/rows/routine-row.js';
 import { nameStore } from '../../../../triage/evidence/sql-store/store.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
 import { createUndeleteIntent } from '../../../components/undelete-intent.js';
 import { isCutOff, type LatestChanges, type OverviewState } from '../../state.js';
-import { watchLink } from '../links.js';
+import { type Link, watchLink } from '../links.js';
 import type { Item, Statement, Tile } from '../tile.js';
 import { listEventItems } from './events.js';
 
@@ -49,12 +51,12 @@ export function changesTile(state: OverviewState, room: ScreenRoom): Tile {
   };
 }
 
-const isRoutine = ({ subject }: Item): boolean =>
+const isHeartbeat = ({ subject }: Item): boolean =>
   subject?.change !== undefined && describeMaskedChange(subject.change)?.ratings?.[0] === 'routine';
 
 /** The selected change stays, however many come after it. Heartbeats are listed only if there is nothing else. */
 function listChanges(
-  { log, numbers }: LatestChanges,
+  { log, numbers, routines }: LatestChanges,
   held: number | undefined,
   { columns: width, rows }: ScreenRoom,
 ): readonly Item[] {
@@ -71,21 +73,33 @@ function listChanges(
     if (item !== undefined) {
       read.set(number, item);
     }
-    if (item !== undefined && (number === held || !isRoutine(item))) {
+    if (item !== undefined && (number === held || !isHeartbeat(item))) {
       shown.set(number, item);
     }
   }
   drawn.set(log, { width, gap: log.lastGap, items: read });
-  const items = [...shown.values()].every(isRoutine) ? [...read].slice(0, rows) : [...shown];
+  const hasNews = routines.length > 0 || ![...shown.values()].every(isHeartbeat);
+  const folded = chooseRoutines(routines, rows, shown.size).map(
+    (routine) => [routine.number, createRoutineItem(routine, width)] as const,
+  );
+  const items = [...folded, ...[...(hasNews ? shown : read)].slice(0, rows - folded.length)];
   return items.toSorted(([one], [other]) => other - one).map(([, item]) => item);
 }
 
+const linkToChange = (number: number, hint: string): Link => ({
+  hint,
+  intents: [{ type: 'select-change', number }, ...watchLink.intents],
+});
+
+const createRoutineItem = (routine: Routine, width: number): Item => ({
+  key: `routine ${routine.id}`,
+  rows: [routineRow(routine, width)],
+  link: linkToChange(routine.number, 'its changes'),
+});
+
 function createItem(log: LatestChanges['log'], number: number, width: number): Item | undefined {
   const change = log.at(number);
-  const link = {
-    hint: 'show it',
-    intents: [{ type: 'select-change', number }, ...watchLink.intents],
-  } as const;
+  const link = linkToChange(number, 'show it');
   const key = `${keyPrefix}${number}`;
   if (change !== undefined && isGap(change)) {
     return { key, rows: [markRow(change, width)], link };
