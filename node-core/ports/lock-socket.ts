@@ -5,8 +5,8 @@ export interface SocketClaim {
   release(): Promise<void>;
 }
 
-/** Time for the holder to send its process id, which is only needed for the error message. */
-const responseTimeoutMs = 500;
+/** Time for the holder to send its process id for the error message. On an overloaded host, that takes seconds. */
+const responseTimeoutMs = 3_000;
 
 /** @returns undefined if another socket already listens on that address */
 export function claimSocket(address: string): Promise<SocketClaim | undefined> {
