@@ -25,11 +25,14 @@ export function listLeaderlessTimes(entries: readonly Entry[], nowMs: number): r
     const hasLeaderFailed = losses.some((loss) => loss.id === id && Math.abs(loss.atMs - fromMs) <= noticeMs);
     return fromMs < nowMs && (hasLeaderFailed || toMs - fromMs >= outageMinMs) ? { fromMs, toMs } : [];
   });
-  // Raft logs "elected leader" only if the member had no leader. The log may also begin in the middle of a term.
+  // The log may begin in the middle of a term, or of an outage: Raft logs "elected leader" only if it had none.
+  const { message = '', atMs: lostMs = first.fromMs } = raftLines[0] ?? {};
   const startMs = entries.find(({ atMs }) => atMs !== undefined)?.atMs ?? first.fromMs;
-  const atStart = raftLines[0]?.message.includes(' elected leader ')
-    ? [{ fromMs: startMs, toMs: first.fromMs }]
-    : [];
+  const hasLostFirst = message.includes(' lost leader ') && first.fromMs - lostMs >= outageMinMs;
+  const atStart =
+    hasLostFirst || message.includes(' elected leader ')
+      ? [{ fromMs: hasLostFirst ? lostMs : startMs, toMs: first.fromMs }]
+      : [];
   return [...atStart, ...afterLeaders];
 }
 

@@ -56,6 +56,11 @@ const warning = 'warning: m1 logged 250 slow requests in the last 10 minutes';
 test('requests that waited for a lost quorum are a remark, but later slow requests are a warning', () => {
   const outage = [elected(590), lost(300), ...slowReads(260), elected(232)];
   assert.deepEqual(judge(...outage), [remark]);
+  assert.deepEqual(
+    judge(...outage.slice(1)),
+    [remark],
+    'the end of a long log begins in the middle of a term',
+  );
   assert.deepEqual(judge(...outage, ...slowReads(100)), [warning, remark]);
 });
 
