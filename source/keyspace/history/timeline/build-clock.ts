@@ -91,7 +91,13 @@ function findMedianInterval(samples: RevisionClock): number {
 
 function findSkew(clock: TimelineClock, checks: ClockReadings['checks']): TimelineClock['skew'] {
   const onlySamples = { ...clock, floors: [], ceilings: [] };
+  // A renewal that was sent during an outage is written at its end.
+  const hasWaited = (atMs: number): boolean => {
+    const index = countLeading(clock.samples, (sample) => sample.atMs <= atMs);
+    return (clock.samples[index]?.atMs ?? 0) - (clock.samples[index - 1]?.atMs ?? Infinity) > 4 * toleranceMs;
+  };
   const [worst] = checks
+    .filter(({ atMs }) => !hasWaited(atMs))
     .map(({ revision, atMs, key }) => {
       const { earliestMs = atMs, latestMs = atMs } = boundRevisions(onlySamples, revision);
       return { ms: Math.max(earliestMs - atMs, atMs - latestMs), key };
