@@ -107,7 +107,7 @@ test('without an earlier look, the data of the same members on this host shows w
   await restore('etcd.old', peer);
   const { code, finding } = await lookAs('bob');
   assert.equal(code, 2);
-  assert.match(finding?.title ?? '', /^the data went back from revision 5,\d{3} to 1$/u);
+  assert.match(finding?.title ?? '', /^the data went back from revision 5,\d{3}, and is now at 1$/u);
   assert.equal(finding?.commands[0], 'etcdscope open /var/lib/etcd.old');
   assert.doesNotMatch(finding?.next ?? '', /etcd-events/u);
   assert.notEqual((await lookAs('bob')).finding, undefined, 'it is not forgotten');

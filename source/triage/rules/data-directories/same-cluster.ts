@@ -71,7 +71,7 @@ export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict<Co
       title:
         replacement === 're-initialized'
           ? `the cluster was re-initialized: the previous cluster had revision ${before}, this cluster has ${now}`
-          : `the data went back from revision ${before} to ${now}`,
+          : `the data went back from revision ${before}, and is now at ${now}`,
       why: 'if nobody did this on purpose, data is lost although etcd is healthy: Kubernetes no longer knows its objects, and kubelets terminate pods that it does not know',
       evidence: [earlier, `now cluster ${hexId(evidence.clusterId ?? 0n)} at revision ${now}`],
       next: advice.next,
