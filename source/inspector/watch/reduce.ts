@@ -5,7 +5,6 @@ import { findNextShown, IncrementalFilter } from '../../keyspace/watch/increment
 import { findLogEnd } from '../../keyspace/watch/log-position.js';
 import { unnamed } from '../../keyspace/watch/rates.js';
 import type { Routine } from '../../keyspace/watch/routines/routine.js';
-import { RoutineIndex } from '../../keyspace/watch/routines/routine-index.js';
 import type { LogEntries, WatchLogView } from '../../keyspace/watch/watch-log.js';
 import { isLoadDimension, type LoadDimension } from '../../triage/report/load-table.js';
 import type { Intent } from '../state/intent.js';
@@ -152,7 +151,7 @@ function filterLog(state: WatchState, then: (state: WatchState) => WatchState): 
 
 function attachLog(
   state: WatchState,
-  { prefix, log, rates, parseTerms, isReplacement }: Extract<WatchEvent, { type: 'watch-opened' }>,
+  { prefix, log, rates, routines, parseTerms, isReplacement }: Extract<WatchEvent, { type: 'watch-opened' }>,
 ): WatchStep {
   if (prefix !== state.prefix) {
     return step(state);
@@ -161,7 +160,6 @@ function attachLog(
   const { terms = [] } = state.parseTerms === undefined ? parseTerms(state.filter.text) : state.filter;
   const filter = { ...state.filter, terms };
   const attached = { log, rates, parseTerms, filter, incrementalFilter: new IncrementalFilter(log, filter) };
-  const routines = new RoutineIndex(log, chooseFolds(prefix));
   return filterLog(
     { ...state, ...attached, routines, folded: undefined, pause: undefined, version: state.version + 1 },
     (next) => (isReplacement ? keepPlace(state, next) : next),
@@ -180,7 +178,7 @@ function extendLog(state: WatchState, log: WatchLogView): WatchStep {
   if (log !== state.log) {
     return step(state);
   }
-  const routines = new RoutineIndex(log, chooseFolds(state.prefix));
+  const routines = state.routines?.restart();
   const extended = { ...state, routines, tailChanges: undefined, version: state.version + 1 };
   return applyFilter(
     pause === undefined ? extended : { ...extended, pause: { ...pause, log: log.freeze() } },

@@ -111,6 +111,7 @@ export type WatchEvent =
       readonly prefix: ByteString;
       readonly log: WatchLogView;
       readonly rates: ChangeRates;
+      readonly routines?: RoutineIndex;
       readonly parseTerms: typeof parseTerms;
       /** True if this log has the same changes as the shown log, with the values that were missing there. */
       readonly isReplacement?: boolean;

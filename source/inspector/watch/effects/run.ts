@@ -7,11 +7,13 @@ import { describeSpans } from '../../../etcd/client/granted-keys.js';
 import { GapTally } from '../../../keyspace/history/log/gap-tally.js';
 import { admitWatch } from '../../../keyspace/history/replay/plan-replay.js';
 import { countChange, WriterBudget } from '../../../keyspace/watch/count-change.js';
+import { chooseFolds } from '../../../keyspace/watch/filter.js';
 import { parseTerms } from '../../../keyspace/watch/filter-terms.js';
 import { type LoggedMark, wholeBytesMax } from '../../../keyspace/watch/log-entry.js';
 import { logLimits } from '../../../keyspace/watch/log-limits.js';
 import { toLoggedChange } from '../../../keyspace/watch/logged-change.js';
 import { ChangeRates } from '../../../keyspace/watch/rates.js';
+import { RoutineIndex } from '../../../keyspace/watch/routines/routine-index.js';
 import { WatchLog } from '../../../keyspace/watch/watch-log.js';
 import { createDecryptingClient } from '../../../kubernetes/encryption/decrypting-client.js';
 import { changeFeed } from '../../effects/change-feed.js';
@@ -119,6 +121,7 @@ class LoggedWatch {
       prefix,
       log: this.#log,
       rates: this.#rates,
+      routines: new RoutineIndex(this.#log, chooseFolds(prefix)),
       parseTerms,
       ...(isReplacement && { isReplacement }),
     });

@@ -46,6 +46,11 @@ export class RoutineIndex {
     this.#passed = log.next;
   }
 
+  /** Returns a new index of the same log. */
+  restart(): RoutineIndex {
+    return new RoutineIndex(this.#log, this.#noise);
+  }
+
   get isBehind(): boolean {
     return this.#next < this.#log.next;
   }

@@ -8,9 +8,11 @@ import { changesTile } from '../../../../source/inspector/overview/view/tiles/ch
 import { reduceWatch } from '../../../../source/inspector/watch/reduce.js';
 import { initialWatch, type WatchEvent } from '../../../../source/inspector/watch/state.js';
 import { watchPane } from '../../../../source/inspector/watch/view/pane.js';
+import { chooseFolds } from '../../../../source/keyspace/watch/filter.js';
 import { parseTerms } from '../../../../source/keyspace/watch/filter-terms.js';
 import type { LogEntry, LoggedChange } from '../../../../source/keyspace/watch/log-entry.js';
 import { ChangeRates } from '../../../../source/keyspace/watch/rates.js';
+import { RoutineIndex } from '../../../../source/keyspace/watch/routines/routine-index.js';
 import { WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
 import { change } from '../../../support/inspector/changes.js';
 import type { PlainObject } from '../../../support/kubernetes/encode-object.js';
@@ -76,7 +78,8 @@ function createCluster() {
       return send({ type: 'second-passed', nowMs });
     },
     open() {
-      send({ type: 'watch-opened', prefix: '', log, rates: new ChangeRates(0), parseTerms });
+      const routines = new RoutineIndex(log, chooseFolds(''));
+      send({ type: 'watch-opened', prefix: '', log, rates: new ChangeRates(0), routines, parseTerms });
       send({ type: 'watch-resized', ...room });
       log.push({ kind: 'started', atMs: nowMs, revision, endpoint: '' });
       log.prepend(past);
