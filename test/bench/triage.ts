@@ -47,8 +47,13 @@ export const triage: Bench = {
   },
 };
 
-/** Measures on the host, so that the login does not count. A warning about the machine's disk is accepted. */
+/**
+ * Measures the time to the verdict on the host, so that the login does not count. Triage then waits for the last hour.
+ * A warning about the machine's disk is accepted.
+ */
 async function measure(host: RealHost, command: string): Promise<number> {
-  const script = `start=$(date +%s%3N); ${command} > /dev/null || [ $? = 1 ]; echo $(($(date +%s%3N) - start))`;
-  return Number(await host.runAsRoot(script));
+  const timer = "{ grep -q -m1 ' checks in ' && echo $(($(date +%s%3N) - start)); cat > /dev/null; }";
+  return Number(
+    await host.runAsRoot(`set -o pipefail; start=$(date +%s%3N); ${command} | ${timer} || [ $? = 1 ]`),
+  );
 }

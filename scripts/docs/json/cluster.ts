@@ -165,6 +165,11 @@ export const clusterShapes: readonly Shape[] = [
       ['remedy.choices[].text', 'prose', 'what the choice does, and on which host'],
       ['remedy.choices[].commands', 'string[]', 'its commands'],
       ['recent', 'object', 'the last hour; it changes no verdict', 'a running or stopped cluster is judged'],
+      [
+        'recent.wal',
+        oneOf('read', 'partial', 'late', 'failed', 'not-read'),
+        'unless it is `read`, the events lack some or all of the WAL’s: changes, deletions, and the outages of Kubernetes',
+      ],
       ['recent.sources', 'object[]', 'the sources that were read in time'],
       [
         'recent.sources[].kind',
@@ -172,10 +177,12 @@ export const clusterShapes: readonly Shape[] = [
         '`triage` reads the WAL for JSON only with `--kubernetes`',
       ],
       ['recent.sources[].from', 'time', 'how far back it sees', 'it has a clock'],
-      ['recent.events', 'object[]', 'the events, oldest first'],
+      ['recent.events', 'object[]', 'the events, oldest first; the parts of an outage follow it'],
       [
         'recent.events[].kind',
         oneOf(
+          'outage',
+          'change',
           'start',
           'restart',
           'stop',
@@ -189,7 +196,8 @@ export const clusterShapes: readonly Shape[] = [
         '`restart`: an earlier run is proven',
       ],
       ['recent.events[].text', 'prose', 'what happened'],
-      ['recent.events[].cause', 'prose', 'why the run ended', 'the supervisor or the log says so'],
+      ['recent.events[].cause', 'prose', 'why it happened', 'a witness says so'],
+      ['recent.events[].end', 'time', 'when it ended', 'it had a duration, and is over'],
       ['recent.events[].earliest', 'time', 'it happened at this time or later', 'a source bounds it'],
       ['recent.events[].latest', 'time', 'it happened at this time or earlier', 'a source bounds it'],
       ['recent.events[].memberId', 'id', 'the member, or the winner of an election', 'it is known'],

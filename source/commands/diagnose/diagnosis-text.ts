@@ -15,13 +15,6 @@ import { type Finding, isRemark, joinUnknown } from '../../triage/result/finding
 import { describeUnchecked, formatChain } from '../../triage/result/format-chain.js';
 import { isKubernetesLink } from '../../triage/result/links.js';
 import { isPassed } from '../../triage/result/passed-checks.js';
-import type { RecentPast } from '../../triage/result/recent/recent-past.js';
-import {
-  describeLateWal,
-  pastLinesMax,
-  pastSign,
-  summarizePast,
-} from '../../triage/result/recent/summarize-past.js';
 import type { RepairAdvice } from '../../triage/result/repair-advice.js';
 import { countFindings, isProblem } from '../../triage/result/severity.js';
 import { describeVerdict, type Subjects } from '../../triage/result/verdict.js';
@@ -38,13 +31,6 @@ import {
 } from '../shared/output/findings.js';
 import { countRows, indent } from '../shared/output/indent.js';
 
-interface RecentView {
-  readonly past: RecentPast;
-  readonly nowMs: number;
-  /** Set if the read of this host's WAL ended at its limit of time or size, or with an error. */
-  readonly walRead?: 'partial' | 'failed';
-}
-
 export interface DiagnosisView {
   readonly diagnosis: Diagnosis;
   readonly advice: RepairAdvice | undefined;
@@ -54,10 +40,11 @@ export interface DiagnosisView {
   readonly durationMs: number;
   /** The source of the line about nodes and pods. */
   readonly work?: KubernetesEvidence | undefined;
-  readonly recent?: RecentView | undefined;
+  /** The rows that the last hour needs after the diagnosis. */
+  readonly pastRows?: number;
   /** The objects that were read. */
   readonly cost?: string | undefined;
-  /** The last line, if the exit code does not cover the headline. */
+  /** The last line of the diagnosis, if the exit code does not cover the headline. */
   readonly exitNote?: string | undefined;
 }
 
@@ -79,7 +66,6 @@ export function listAll(view: DiagnosisView, { columns }: Screen): readonly stri
   return [
     ...listTop(view, headline, columns, false),
     ...listWork(view, columns),
-    ...listPast(view, columns),
     ...findings
       .filter((finding) => finding !== headline)
       .toSorted((a, b) => Number(isPassed(a)) - Number(isPassed(b)))
@@ -114,12 +100,11 @@ export function listMain(view: DiagnosisView, { columns, rows }: Screen): readon
   const optional = [...new Set([...urgent, ...problems, ...unknown, ...notes])];
   const describeNote = (note: Finding): string => noteText(note, commandFlags, columns);
   let shown: ReadonlyMap<Finding, string> = new Map(urgent.map((each) => [each, describeNote(each)]));
-  let past = headline === undefined ? listPast(view, columns) : [];
-  const addedRows = countRows([...listWork(view, columns), ...past, ...shown.values()], columns);
+  let pastRows = 0;
+  const addedRows = countRows([...listWork(view, columns), ...shown.values()], columns);
   const layOut = (top: readonly string[]): readonly string[] => [
     ...top,
     ...listWork(view, columns),
-    ...past,
     ...optional.flatMap((finding) => shown.get(finding) ?? []),
     ...listBottom(
       view,
@@ -130,7 +115,8 @@ export function listMain(view: DiagnosisView, { columns, rows }: Screen): readon
       columns,
     ),
   ];
-  const fits = (top: readonly string[]): boolean => countRows(layOut(top), columns) <= rowsMax + addedRows;
+  const fits = (top: readonly string[]): boolean =>
+    countRows(layOut(top), columns) + pastRows <= rowsMax + addedRows;
   const full = listTop(view, headline, columns, true, headline && joined[0]);
   const top =
     fits(full) || headline === undefined
@@ -145,12 +131,8 @@ export function listMain(view: DiagnosisView, { columns, rows }: Screen): readon
     tryToShow(finding, titleText(finding, columns));
   }
   // Below a headline, the past gets the rows that the titles of the problems have left.
-  for (let count = listPast(view, columns).length; headline !== undefined && count >= 0; count -= 1) {
-    past = listPast(view, columns, count);
-    if (fits(top)) {
-      break;
-    }
-  }
+  const freeRows = rowsMax + addedRows - countRows(layOut(top), columns);
+  pastRows = headline === undefined ? 0 : Math.max(0, Math.min(view.pastRows ?? 0, freeRows));
   for (const finding of [...problems.filter((each) => shown.has(each)), ...unknown]) {
     tryToShow(finding, findingText(finding, commandFlags, columns, { advice, isBrief: true }));
   }
@@ -159,6 +141,10 @@ export function listMain(view: DiagnosisView, { columns, rows }: Screen): readon
   }
   return layOut(top);
 }
+
+/** Returns the rows of the screen that a diagnosis has left. */
+export const countFreeRows = (lines: readonly string[], { columns, rows = Infinity }: Screen): number =>
+  Math.max(0, rows - promptRows - countRows(lines, columns));
 
 function listTop(
   { diagnosis, subjects, commandFlags, advice }: DiagnosisView,
@@ -197,24 +183,6 @@ function listWork({ diagnosis, work, commandFlags }: DiagnosisView, columns = In
   const command = commandText(onExamined('tail', 'pods'), commandFlags);
   const line = `${margin}${summary}: ${command}`;
   return cellWidth(line) <= columns ? [line] : [`${margin}${summary}:`, margin + margin + command];
-}
-
-/** The line about a late WAL counts as one of `count`, but never replaces the only event. Its command is not cut. */
-function listPast(
-  { recent, commandFlags }: DiagnosisView,
-  columns = Infinity,
-  count = pastLinesMax,
-): readonly string[] {
-  if (recent === undefined || count === 0) {
-    return [];
-  }
-  const { past, nowMs, walRead } = recent;
-  const gap = walRead === 'failed' ? 'the WAL could not be read' : walRead && describeLateWal(past, nowMs);
-  const lead = past.sources.some(({ kind }) => kind === 'wal') ? 'for the rest' : 'for the last hour';
-  const notes =
-    gap === undefined ? [] : [`${gap}; ${lead}: ${commandText(onExamined('timeline'), commandFlags)}`];
-  const events = summarizePast(past, nowMs, columns - margin.length, Math.max(1, count - notes.length));
-  return [...notes, ...events].slice(-count).map((line) => `${pastSign} ${line}`);
 }
 
 function listBottom(

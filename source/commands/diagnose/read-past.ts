@@ -1,32 +1,37 @@
 /** Gives a diagnosis its last hour. The WAL is read next to the probes, and etcd is asked to replay nothing. */
 
 import { setTimeout as pause } from 'node:timers/promises';
+import { currentRun } from '../../base/current-run.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError, isAccessRefusal } from '../../etcd/client/errors.js';
 import { findUrlHost } from '../../host/network/address-syntax.js';
 import { isLocal } from '../../host/network/local-address.js';
 import { ignoreGaps } from '../../host/probe-budget.js';
-import type { Timeline } from '../../keyspace/history/timeline/timeline.js';
+import type { RecentTimeline } from '../../keyspace/history/recent/recent-timeline.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findServingOnHost } from '../../triage/evidence/host/own-member.js';
 import { findKubernetes, type Observations } from '../../triage/evidence/observations.js';
 import { judge } from '../../triage/judge.js';
-import type { RecentPast } from '../../triage/result/recent/recent-past.js';
 import type { Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
-import type { DiagnosisView } from './diagnosis-text.js';
+import type { RecentView } from './past-text.js';
 
 interface PastReader {
   /** Begins to read the WAL if a member may serve on this host. */
   readonly start: (first: ClusterEvidence) => void;
-  /** Stops reading, so that the WAL delays no verdict, and judges what was read. */
-  finish(observations: Observations): Promise<DiagnosisView['recent']>;
+  /** Judges what was read so far. */
+  peek(observations: Observations): RecentView;
+  /** Waits for the WAL for a limited time, and judges what was read. */
+  finish(observations: Observations): Promise<RecentView>;
   /** Stops reading, and throws the error. */
   readonly cancel: (error: unknown) => never;
 }
 
-/** An hour of a small cluster. More could not be read while the probes run. */
+/** An hour of a small cluster. More would slow down the probes. */
 const walBytesMax = 16 << 20;
+
+/** A pipe may lead to Nagios, which ends a check after 10 s. As a multiple of `--command-timeout`. */
+const pipeTimeouts = 1.9;
 
 /** A read that is stopped returns its newest part at once, unless it waits for a disk. */
 const lastPartMs = 100;
@@ -38,12 +43,15 @@ export const mayServeOnHost = (evidence: ClusterEvidence): boolean =>
     ({ status, clientUrls }) => status.known && clientUrls.map(findUrlHost).some(isLocal),
   );
 
-export const judgeRecent = (observations: Observations, timeline?: Timeline): RecentPast =>
-  judge.judgePast({
-    evidence: observations.etcd,
-    timeline,
-    mirrorPods: findKubernetes(observations)?.controlPlanePods,
-  });
+export function judgeRecent(
+  observations: Observations,
+  nowMs: number,
+  wal: RecentView['wal'],
+  timeline?: RecentTimeline,
+): RecentView {
+  const mirrorPods = findKubernetes(observations)?.controlPlanePods;
+  return { past: judge.judgePast({ evidence: observations.etcd, timeline, mirrorPods }), nowMs, wal };
+}
 
 export function createPastReader(
   client: EtcdClient,
@@ -52,9 +60,10 @@ export function createPastReader(
 ): PastReader {
   const { io } = invocation;
   const stop = new AbortController();
-  let reading: Promise<Timeline | undefined> | undefined;
-  let isReading = false;
-  let hasFailed = false;
+  let reading: Promise<void> | undefined;
+  let timeline: RecentTimeline | undefined;
+  let wal: RecentView['wal'] = 'not-read';
+  const peek = (observations: Observations) => judgeRecent(observations, io.now(), wal, timeline);
   const read = async () => {
     const [{ readWalTimeline }, { createPacedReads }] = await Promise.all([
       import('../../keyspace/history/recent/recent-timeline.js'),
@@ -81,33 +90,41 @@ export function createPastReader(
         first.quorumRead.known &&
         first.sqlStore === undefined
       ) {
-        isReading = true;
+        wal = 'late';
         // The past is only information, so a failed read changes no verdict.
-        reading = ignoreGaps(read)
-          .catch((error: unknown) => {
+        reading = ignoreGaps(read).then(
+          (result) => {
+            [timeline, wal] = [result, describeRead(result, stop.signal.aborted)];
+          },
+          (error: unknown) => {
             // A user who may read no keys misses nothing that `timeline` could show.
-            hasFailed = !(error instanceof EtcdError && isAccessRefusal(error));
-            return undefined;
-          })
-          .finally(() => {
-            isReading = false;
-          });
+            wal = error instanceof EtcdError && isAccessRefusal(error) ? 'not-read' : 'failed';
+          },
+        );
       }
     },
+    peek,
     async finish(observations) {
-      const isStopped = isReading;
+      const { commandTimeoutMs } = client;
+      const leftMs = pipeTimeouts * commandTimeoutMs - (performance.now() - currentRun().startMs);
+      // A run that is already too late for such a check has nothing to lose.
+      const waitMs =
+        io.stdout.isTTY === true || leftMs < 0 ? commandTimeoutMs : Math.min(commandTimeoutMs, leftMs);
+      await Promise.race([reading, pause(waitMs, undefined, { ref: false })]);
       stop.abort();
-      const timeline = await Promise.race([reading, pause(lastPartMs, undefined, { ref: false })]);
-      const isPartial = isStopped || timeline?.isAtLimit === true;
-      return {
-        past: judgeRecent(observations, timeline),
-        nowMs: io.now(),
-        ...((hasFailed || isPartial) && { walRead: hasFailed ? 'failed' : 'partial' }),
-      };
+      await Promise.race([reading, pause(lastPartMs, undefined, { ref: false })]);
+      return peek(observations);
     },
     cancel(error) {
       stop.abort();
       throw error;
     },
   };
+}
+
+function describeRead(timeline: RecentTimeline | undefined, isStopped: boolean): RecentView['wal'] {
+  if (timeline?.activity === undefined) {
+    return isStopped ? 'late' : 'not-read';
+  }
+  return timeline.isAtLimit === true ? 'partial' : 'read';
 }

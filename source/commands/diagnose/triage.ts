@@ -26,9 +26,8 @@ import { createPrinter } from '../shared/output/printer.js';
 import { findLostOutput } from '../shared/process-io.js';
 import { ignoreFlag, triageExitCodes, uncheckedExitCode } from '../shared/triage-exit-codes.js';
 import { checkData, dataFlag } from './check-data.js';
-import type { DiagnosisView } from './diagnosis-text.js';
 import { type Examination, examineCluster } from './examine.js';
-import { askRepair, printDiagnosis } from './print-diagnosis.js';
+import { askRepair, isTextWanted, type PastPorts, printDiagnosis } from './print-diagnosis.js';
 import { createPastReader } from './read-past.js';
 
 export const triageCommand: Command = {
@@ -146,9 +145,6 @@ const objectsTimeouts = { terminal: 1.6, pipe: 0.6 } as const;
 /** The same for all probes of Kubernetes in JSON and tables, whatever the verdict: 7 s by default. */
 const monitorTimeouts = 1.4;
 
-const isTextWanted = ({ flags }: Invocation): boolean =>
-  (flags.get(formatFlag.name) ?? 'simple') === 'simple';
-
 function examine(given: Omit<Examination, 'depth'>): Promise<Examined> {
   const { flags, io } = given.invocation;
   if (flags.has('kubernetes')) {
@@ -199,15 +195,17 @@ async function showTriage(
   const { observations } = await examine({ client, target, invocation, ignored, onFirstProbe }).catch(
     past.cancel,
   );
-  const recent = await past.finish(observations);
   const probed = observations.etcd;
-  const dataCheck = flags.has('data') ? await checkData(client, probed, flags.has('yes'), io) : undefined;
+  const dataCheck = flags.has('data')
+    ? await checkData(client, probed, flags.has('yes'), io).catch(past.cancel)
+    : undefined;
   const evidence = { ...probed, dataCheck };
   const isMissed = flags.has('kubernetes') && observations.kubernetes.known && !observations.kubernetes.value;
   const kubernetes = isMissed ? buildProbeFailure('failed', noObjectsMessage) : observations.kubernetes;
   const examined = diagnose({ ...observations, etcd: evidence, kubernetes }, ignored);
   const { exitCode, ...verdicts } = decideOutcome(examined, flags.has('kubernetes'));
-  await printVerdict({ ...examined, recent }, verdicts, target, invocation, ignored);
+  const ports = { peek: () => past.peek(observations), finish: () => past.finish(observations) };
+  await printVerdict({ ...examined, past: ports }, verdicts, target, invocation, ignored).catch(past.cancel);
   const connection = { source: target.source, endpoints: target.options.endpoints };
   const subject = {
     evidence,
@@ -224,7 +222,7 @@ async function showTriage(
 }
 
 async function printVerdict(
-  examined: Examined & Pick<DiagnosisView, 'recent'>,
+  examined: Examined & { readonly past: PastPorts },
   { verdict, ...fields }: Verdicts,
   { commandFlags }: ConnectionTarget,
   invocation: Invocation,
@@ -238,7 +236,7 @@ async function printVerdict(
     subjects: { store, hasKubernetes: ofKubernetes !== undefined },
     commandFlags,
     ignored,
-    recent: examined.recent,
+    past: examined.past,
     work: findKubernetes(observations),
     kubernetes: invocation.flags.has('kubernetes') ? findKubernetes(observations) : undefined,
     exitNote:

@@ -103,7 +103,7 @@ async function showPresent(run: Run): Promise<number> {
   const examination = { ...run, depth: 'full', omitsEtcdRisks: true } as const;
   const { observations } = await examineCluster(examination);
   // A single probe leaves no idle time in which the WAL could be read.
-  const recent = { past: judgeRecent(observations), nowMs: invocation.io.now() };
+  const peek = () => judgeRecent(observations, invocation.io.now(), 'not-read');
   const { etcd, kubernetes } = observations;
   const observed = findKubernetes(observations);
   if (observed === undefined) {
@@ -121,7 +121,7 @@ async function showPresent(run: Run): Promise<number> {
   const view = {
     ...createView(run, diagnosis, evidence),
     advice: await askRepair(examined, invocation.io),
-    recent,
+    past: { peek, finish: async () => peek() },
     exitNote: isEtcdWorse
       ? `The exit code describes Kubernetes. triage includes ${nameStore(etcd)}.`
       : undefined,

@@ -79,9 +79,10 @@ async function readJournal(
     noteGap({ probe: `reading ${source}`, hides: 'host', isTentative: newest.records.length > 0 });
   }
   const isCut = newest.isFull || problem !== undefined;
-  const parts = groupByInvocation(newest.records.toReversed()).map((lines, index) => ({
+  const parts = groupByInvocation(newest.records.toReversed()).map((records, index) => ({
     source,
-    lines,
+    lines: records.map(toLine),
+    ...(typeof records[0]?.['_BOOT_ID'] === 'string' && { bootId: records[0]['_BOOT_ID'] }),
     isCut: isCut && index === 0,
   }));
   const nothing = `${source} has no lines${process.getuid?.() === 0 ? '' : ' for this user: run with sudo'}`;
@@ -156,14 +157,14 @@ type JournalRecord = Readonly<Record<string, unknown>>;
  * journald cannot look up the invocation of a process that has already ended. Such lines stay with the
  * current invocation.
  */
-function groupByInvocation(records: readonly JournalRecord[]): readonly LogLine[][] {
+function groupByInvocation(records: readonly JournalRecord[]): readonly JournalRecord[][] {
   const textOf = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
   let current: string | undefined;
   const groups = Map.groupBy(records, (record) => {
     current = textOf(record['INVOCATION_ID'] ?? record['_SYSTEMD_INVOCATION_ID']) ?? current;
     return `${textOf(record['_BOOT_ID'])} ${current}`;
   });
-  return [...groups.values()].map((group) => group.map(toLine));
+  return [...groups.values()];
 }
 
 function toLine({ MESSAGE: message, PRIORITY, _PID, __REALTIME_TIMESTAMP: time }: JournalRecord): LogLine {

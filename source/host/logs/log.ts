@@ -20,6 +20,8 @@ export interface LogPart {
   readonly isCut: boolean;
   /** True when `--log-level` hides the lines that mark a start, a stop, and that etcd serves. */
   readonly isQuiet?: boolean;
+  /** The boot of the host, if the log is a journal. */
+  readonly bootId?: string;
   /** The number of restarts before it, as the kubelet counts them. */
   readonly restarts?: number;
 }

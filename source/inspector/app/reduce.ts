@@ -192,6 +192,7 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
     case 'table-wanted':
     case 'show-objects':
     case 'pod-logs-wanted':
+    case 'host-log-wanted':
     case 'moment-incomplete':
       return [{ to: 'objects', event: intent }];
     case 'watch-prefix':

@@ -1,55 +1,66 @@
 /** Draws an event of the recent past, for Overview and Members. */
 
 import { fitRight } from '../../base/text/cells.js';
-import { clockTime, unknownText } from '../../base/text/quantities.js';
-import type { Row, Tone } from '../../base/text/row.js';
+import { clockTime, minuteMs, secondMs, unknownText } from '../../base/text/quantities.js';
+import type { Row } from '../../base/text/row.js';
 import { span } from '../../base/text/rows.js';
-import { formatDatedTime } from '../../keyspace/history/timeline/time-bounds.js';
 import type { TimeBounds } from '../../keyspace/history/timeline/timeline.js';
 import type { RecentEvent } from '../../triage/result/recent/recent-past.js';
 
 /** An event is over, so none has the sign of a critical finding. */
-const signs: Readonly<Record<RecentEvent['kind'], readonly [sign: string, tone: Tone]>> = {
-  stop: ['▲', 'warning'],
-  restart: ['▲', 'warning'],
-  alarm: ['▲', 'warning'],
-  incident: ['▲', 'warning'],
-  restore: ['▲', 'warning'],
-  start: ['•', 'plain'],
-  election: ['•', 'plain'],
-  membership: ['•', 'plain'],
-  rollout: ['•', 'plain'],
-};
+const warnings: readonly RecentEvent['kind'][] = [
+  'outage',
+  'stop',
+  'restart',
+  'alarm',
+  'incident',
+  'restore',
+];
 
-const timeWidth = '~10:42:07'.length;
+const [timeWidth, ageWidth] = ['~10:42:07'.length, '<59m'.length];
 
-/** Bounds that are this close are shown as one time. */
-const closeMs = 15_000;
+/** The middle of wider bounds would be a guess. */
+const estimateMaxMs = 4 * minuteMs;
 
-/** `10:42:07` is exact, `~10:42:07` an estimate, `<10:42:07` the latest and `>10:42:07` the earliest possible time. */
-function formatTime({ earliestMs = Number.NEGATIVE_INFINITY, latestMs }: TimeBounds): string {
-  if (latestMs === undefined) {
-    return Number.isFinite(earliestMs) ? `>${clockTime(earliestMs)}` : unknownText;
+/** Ages are in whole minutes, so that they change the screen once a minute at most. */
+function formatMinutes(ageMs: number): string {
+  if (ageMs >= 100 * minuteMs) {
+    return '';
   }
-  const spreadMs = latestMs - earliestMs;
-  if (spreadMs > closeMs) {
-    return `<${clockTime(latestMs)}`;
-  }
-  return `${spreadMs === 0 ? '' : '~'}${clockTime(earliestMs + spreadMs / 2)}`;
+  return ageMs < minuteMs ? '<1m' : `${Math.floor(ageMs / minuteMs)}m`;
 }
 
-/** @param dayMs a time of the present day */
-export function eventRow({ kind, text, cause, time }: RecentEvent, dayMs: number): Row {
-  const [sign, tone] = signs[kind];
-  const { earliestMs, latestMs = earliestMs } = time;
-  const isSpread = earliestMs !== undefined && latestMs !== undefined && latestMs - earliestMs > closeMs;
+/** `10:42:07` is exact, and `~10:42:07` an estimate. A time that is hardly known has only its greatest age. */
+function formatTime({ earliestMs = -Infinity, latestMs = Infinity }: TimeBounds, nowMs: number) {
+  const spreadMs = Math.min(latestMs, nowMs) - earliestMs;
+  if (spreadMs > estimateMaxMs) {
+    const age = formatMinutes(nowMs - earliestMs + minuteMs);
+    return { time: unknownText, age: age && `<${age}` };
+  }
+  const atMs = earliestMs + Math.max(0, spreadMs) / 2;
+  return { time: `${spreadMs < secondMs ? '' : '~'}${clockTime(atMs)}`, age: formatMinutes(nowMs - atMs) };
+}
+
+/** @param indent the cells before the sign of an unfolded part */
+export function eventRow(event: RecentEvent, nowMs: number, indent = 0): Row {
+  const { kind, text, cause, result, mark } = event;
+  const { time, age } = formatTime(event.time, nowMs);
+  const isWarning = warnings.includes(kind) && mark?.isCleared !== true;
+  const tone = kind === 'routine' ? 'dim' : 'plain';
   return [
-    span(`${fitRight(formatTime(time), timeWidth)} `, 'dim'),
-    span(`${sign} `, tone),
-    span(text, 'plain', true),
+    span(`${fitRight(time, timeWidth)} ${fitRight(age, ageWidth)} ${' '.repeat(indent)}`, 'dim'),
+    isWarning ? span('▲ ', 'warning') : span('• ', tone),
+    span(text, tone, kind !== 'routine' && indent === 0),
     ...(cause === undefined ? [] : [span(`: ${cause}`)]),
-    ...(isSpread ? [span(`, not before ${formatDatedTime(earliestMs, dayMs)}`, 'dim')] : []),
+    ...(result === undefined ? [] : [span(`; ${result}`)]),
   ];
 }
 
-export const isOfMembers = ({ kind }: RecentEvent): boolean => kind !== 'rollout' && kind !== 'incident';
+/** A row below an event, which begins where its parts begin. */
+export const detailRow = (text: string): Row => [
+  span(`${' '.repeat(timeWidth + ageWidth + 4)}${text}`, 'dim'),
+];
+
+const objectKinds: readonly RecentEvent['kind'][] = ['rollout', 'incident', 'change', 'routine'];
+
+export const isOfMembers = ({ kind }: RecentEvent): boolean => !objectKinds.includes(kind);

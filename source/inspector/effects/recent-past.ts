@@ -6,9 +6,9 @@ import { readNewestRevision } from '../../keyspace/history/find-moment.js';
 import type { StoppedMember } from '../../keyspace/history/log/open-history.js';
 import { LiveMarks } from '../../keyspace/history/recent/live-marks.js';
 import { RecentSource } from '../../keyspace/history/recent/recent-source.js';
-import { readRecentTimeline } from '../../keyspace/history/recent/recent-timeline.js';
+import { type RecentTimeline, readRecentTimeline } from '../../keyspace/history/recent/recent-timeline.js';
 import { createStoredReads } from '../../keyspace/history/timeline/stored-reads.js';
-import type { Timeline } from '../../keyspace/history/timeline/timeline.js';
+
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import {
   type EarlierChanges,
@@ -28,7 +28,7 @@ export interface RecentStart {
   readonly reads: ListingPorts;
   /** The number of keys at the first verdict, if the metrics have it. */
   readonly knownKeys: number | undefined;
-  onTimeline(timeline: Timeline): void;
+  onTimeline(timeline: RecentTimeline): void;
 }
 
 export interface ChangesJob extends Omit<EarlierRequest, 'pause'> {
@@ -54,7 +54,7 @@ class RecentPastReader {
   #isTimelineDue = false;
   #isReading = false;
   /** The timeline as it was read, and its continuation. A break of the history replaces both. */
-  #timeline: { past?: Timeline; readonly live: LiveMarks; isUpdating: boolean };
+  #timeline: { past?: RecentTimeline; readonly live: LiveMarks; isUpdating: boolean };
 
   constructor(services: Services) {
     this.#services = services;

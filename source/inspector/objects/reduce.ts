@@ -440,7 +440,7 @@ export const reduceObjects: Reduce<ObjectsState, ObjectsEvent, ObjectsEffect> = 
       ]);
     case 'host-log-wanted':
       return step({ ...state, pendingPage: 'logs', pageSubject: undefined }, [
-        { type: 'follow-host-log', log: event.log },
+        { ...event, type: 'follow-host-log' },
       ]);
     case 'description-wanted':
       return step({ ...state, pendingPage: 'description', pageSubject: event }, [

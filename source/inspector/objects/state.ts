@@ -1,5 +1,4 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import type { HostLog } from '../../host/logs/log-source.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import type { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import type { DescribedPart } from '../../kubernetes/objects/describe-object.js';
@@ -125,10 +124,17 @@ export interface ObjectsState {
 export type ObjectsEvent =
   | SessionEvent
   | LogsEvent
-  | { readonly type: 'host-log-wanted'; readonly log: HostLog }
   | Extract<
       Intent,
-      { type: 'kind-entered' | 'table-wanted' | 'show-objects' | 'moment-incomplete' | 'pod-logs-wanted' }
+      {
+        type:
+          | 'kind-entered'
+          | 'table-wanted'
+          | 'show-objects'
+          | 'moment-incomplete'
+          | 'pod-logs-wanted'
+          | 'host-log-wanted';
+      }
     >
   /** Open the table of a kind. */
   | { readonly type: 'objects-wanted'; readonly root: ByteString; readonly target: QueryTarget }
@@ -210,7 +216,7 @@ export type ObjectsEffect =
   /** Reads the next part of a large kind. */
   | { readonly type: 'read-more-objects' }
   | { readonly type: 'read-objects-again' }
-  | { readonly type: 'follow-host-log'; readonly log: HostLog }
+  | ({ readonly type: 'follow-host-log' } & Omit<Extract<Intent, { type: 'host-log-wanted' }>, 'type'>)
   /** Follows the logs of a pod or a workload, until `stop-page`. */
   | {
       readonly type: 'follow-logs';

@@ -58,6 +58,8 @@ export const reduceOverview: Reduce<OverviewState, OverviewEvent, OverviewEffect
       return measureIfDue({ ...state, room: event.room });
     case 'item-selected':
       return step({ ...state, selected: { tile: event.tile, key: event.key, chosen: event.chosen } });
+    case 'item-unfolded':
+      return step({ ...state, unfolded: state.unfolded === event.key ? undefined : event.key });
     case 'link-followed':
       return step(state, [], event.intents);
     case 'refresh-wanted':

@@ -113,6 +113,8 @@ export interface OverviewState {
   readonly isPast: boolean;
   /** The selected item. While it is undefined, the cursor follows the worst finding. */
   readonly selected: SelectedItem | undefined;
+  /** The key of the event that shows its parts. */
+  readonly unfolded?: string | undefined;
   /** Undefined until the pane was shown. */
   readonly room: OverviewRoom | undefined;
   /** True once another pane has shown the size of the keys. */
@@ -128,6 +130,7 @@ export type OverviewEvent =
   | { readonly type: 'usage-needed' }
   | { readonly type: 'overview-resized'; readonly room: OverviewRoom }
   | ({ readonly type: 'item-selected' } & SelectedItem)
+  | { readonly type: 'item-unfolded'; readonly key: string }
   /** The intents lead to another pane. */
   | { readonly type: 'link-followed'; readonly intents: readonly Intent[] }
   | { readonly type: 'refresh-wanted' };

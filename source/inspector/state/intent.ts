@@ -2,6 +2,7 @@ import type { MemberChange } from '../../actions/plans/member-change.js';
 import type { MaintenancePlan } from '../../actions/plans/plan.js';
 import type { RunResult } from '../../actions/plans/run.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { HostLog } from '../../host/logs/log-source.js';
 import type { Gap } from '../../host/probe-budget.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import type { IncidentMark, Timeline } from '../../keyspace/history/timeline/timeline.js';
@@ -120,6 +121,12 @@ export type Intent =
       readonly type: 'pod-logs-wanted';
       readonly key: ByteString;
       readonly workload?: Pick<ObjectsQuery, 'root' | 'kind'>;
+    }
+  /** Show a log of this host. With `ended`, only the run that ended at `endMs`, up to the next start. */
+  | {
+      readonly type: 'host-log-wanted';
+      readonly log: HostLog;
+      readonly ended?: { readonly endMs: number; readonly nextMs: number };
     }
   /** Copy a text to the clipboard, through the terminal. */
   | { readonly type: 'copy'; readonly text: string }

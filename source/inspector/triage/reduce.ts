@@ -1,7 +1,7 @@
 /** State of the Triage pane: findings, the selection, and the comparison of all data. */
 
 import { clampIndex } from '../../base/text/list-window.js';
-import type { Timeline } from '../../keyspace/history/timeline/timeline.js';
+import type { RecentTimeline } from '../../keyspace/history/recent/recent-timeline.js';
 import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/evidence/cluster/evidence.js';
 import { formatFacts } from '../../triage/evidence/facts.js';
@@ -32,7 +32,7 @@ export interface TriageState extends Judgements {
   readonly gone?: { readonly key: string; readonly item: TriageItem } | undefined;
   /** The last hour, and its sources other than the evidence. */
   readonly recent?: RecentPast | undefined;
-  readonly timeline?: Timeline | undefined;
+  readonly timeline?: RecentTimeline | undefined;
   readonly probed?: ProbedSightings | undefined;
   /** If false, the cursor follows the headline, whichever that is. */
   readonly isCursorMoved: boolean;

@@ -83,8 +83,10 @@ function findRepeatingManager(before: KubeMap, after: KubeMap): string {
 const hasChanged = (before: KubeMap, after: KubeMap, ...path: readonly string[]): boolean =>
   valueAt(before, ...path) !== valueAt(after, ...path);
 
-const isEvicted = (pod: KubeMap): boolean =>
-  listAt(pod, 'status', 'conditions').some((each) => textAt(each, 'reason') === 'EvictionByEvictionAPI');
+export const evictionReason = 'EvictionByEvictionAPI';
+
+export const isEvicted = (pod: KubeMap): boolean =>
+  listAt(pod, 'status', 'conditions').some((each) => textAt(each, 'reason') === evictionReason);
 
 /** The program that binds a pod to a node acts as its scheduler. The name of that program is not stored. */
 export const bindingWriter = 'scheduler';

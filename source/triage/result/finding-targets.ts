@@ -100,6 +100,23 @@ export function findHostLog(
   return isOwn && etcd !== undefined && log.kind !== 'unknown' ? { name, source: log } : undefined;
 }
 
+/** Returns the log of a program whose run has ended. Undefined if it ran on another host. */
+export function findRunLog(
+  { program, host }: { readonly program: string; readonly host: string },
+  evidence: ClusterEvidence,
+  check: KubernetesCheck,
+): HostLog | undefined {
+  if (program !== 'etcd') {
+    return check.kind === 'judged' && check.evidence.host?.node?.name === host
+      ? findComponentLog(program, check)
+      : undefined;
+  }
+  const [member, { log }] = [findMemberOnHost(evidence), supervisorOf(findHostEtcd(evidence))];
+  return member && memberLabel(member) === host && log.kind !== 'unknown'
+    ? { name: program, source: log }
+    : undefined;
+}
+
 function findComponentLog(program: string, check: KubernetesCheck): HostLog | undefined {
   const host = check.kind === 'judged' ? check.evidence.host : undefined;
   const unit = host?.units?.find((each) => each.program === program)?.unit;

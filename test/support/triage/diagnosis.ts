@@ -1,5 +1,5 @@
 import { cellWidth } from '../../../source/base/text/cells.js';
-import { type DiagnosisView, listAll, listMain } from '../../../source/commands/diagnose/diagnosis-text.js';
+import { listAll, listMain } from '../../../source/commands/diagnose/diagnosis-text.js';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { diagnose } from '../../../source/triage/diagnose.js';
 import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
@@ -13,16 +13,11 @@ export const diagnoseEvidence = (etcd: ClusterEvidence, kubernetes?: KubernetesE
 /** The lines that `triage` prints on a terminal of 80×24. */
 export function printLines(
   diagnosis: Diagnosis,
-  {
-    isAll = false,
-    advice = undefined as RepairAdvice | undefined,
-    recent = undefined as DiagnosisView['recent'],
-  } = {},
+  { isAll = false, advice = undefined as RepairAdvice | undefined } = {},
 ) {
   const view = {
     diagnosis,
     advice,
-    recent,
     subjects: { store: 'etcd', hasKubernetes: diagnosis.chain.some(({ id }) => id === 'api-server') },
     commandFlags: noCommandFlags,
     ignored: [],

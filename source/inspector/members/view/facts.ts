@@ -9,6 +9,7 @@ import { measureMargin } from '../../../triage/evidence/cluster/margin.js';
 import { isMeasurable } from '../../../triage/evidence/cluster/measured-members.js';
 import { describeResponding, isInconclusive } from '../../../triage/evidence/cluster/responding-members.js';
 import { type Finding, findSign } from '../../../triage/result/finding.js';
+import { chooseEvents } from '../../../triage/result/recent/choose-events.js';
 import type { RuleId } from '../../../triage/result/rule-id.js';
 import { eventRow, isOfMembers } from '../../components/event-row.js';
 import type { PaneSize } from '../../components/pane-model.js';
@@ -23,6 +24,8 @@ import { peerRows } from './peers.js';
 /** The events have rows of their own as far as the graphs keep this many. */
 const graphRowsMin = 12;
 const eventRowsMax = 3;
+/** With fewer samples, the graphs are mostly empty, and the events get their rows. */
+const samplesMin = 15;
 
 /** Draws the last hour, the findings, and the graphs of the selected member in the remaining rows. */
 export function factRows(state: MembersState, evidence: ClusterEvidence, size: PaneSize): readonly Row[] {
@@ -33,16 +36,19 @@ export function factRows(state: MembersState, evidence: ClusterEvidence, size: P
   ];
   const lanes = pastRows(state, { columns, rows: size.rows - findings.length });
   const room = size.rows - findings.length - lanes.length;
-  // The events have their rows from the start, so that an event does not resize the graphs. A proxy has no graphs.
-  const eventRoom = Math.max(
-    0,
-    evidence.isProxied === true ? room : Math.min(eventRowsMax, room - graphRowsMin),
-  );
-  const events = eventRows(state, eventRoom);
-  const gap = Array.from({ length: lanes.length === 0 ? 0 : eventRoom - events.length }, () => []);
   const selected = findSelectedMember(state);
+  const paths = peerRows(evidence, columns);
+  // Some rows are kept free, so that an event does not resize the graphs. A proxy has no graphs.
+  const keptRows = Math.max(0, Math.min(eventRowsMax, room - graphRowsMin));
+  const isEarly =
+    selected !== undefined && isMeasurable(selected) && (selected.loadSamples?.length ?? 0) < samplesMin;
+  const events = eventRows(
+    state,
+    evidence.isProxied === true || (isEarly && paths.length === 0) ? room : keptRows,
+  );
+  const gap = Array.from({ length: lanes.length === 0 ? 0 : keptRows - events.length }, () => []);
   const rows = room - events.length - gap.length;
-  const peers = peerRows(evidence, columns).slice(0, Math.max(0, rows));
+  const peers = paths.slice(0, Math.max(0, rows));
   const graphs =
     selected === undefined || peers.length > 0 ? [] : loadRows(evidence, selected, { columns, rows });
   // A member without metrics leaves the rows of its graphs to its details, which say why.
@@ -58,12 +64,10 @@ export function factRows(state: MembersState, evidence: ClusterEvidence, size: P
 export const pastRows = ({ recent, cursor }: MembersState, size: PaneSize): readonly Row[] =>
   recent === undefined || recent.members.length === 0 ? [] : laneRows(recent, cursor, size);
 
-/** Draws the last events of the members, the newest first. */
+/** Draws the most important events of the members, the newest first. */
 export const eventRows = ({ recent }: MembersState, rows: number): readonly Row[] =>
-  (recent?.events ?? [])
-    .filter(isOfMembers)
+  chooseEvents((recent?.events ?? []).filter(isOfMembers), rows)
     .toReversed()
-    .slice(0, rows)
     .map((event) => eventRow(event, recent?.toMs ?? 0));
 
 /** Says why no member can be asked, if that is so. Members with the same reason share a line. */

@@ -89,7 +89,7 @@ class ObjectsRuns {
     };
     try {
       if (effect.type === 'follow-host-log') {
-        await followHostLog(this.#services, effect.log, signal, send);
+        await followHostLog(this.#services, effect, signal, send);
         return;
       }
       if (effect.type === 'follow-logs') {

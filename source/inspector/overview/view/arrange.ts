@@ -10,11 +10,11 @@ import { type Place, placeFindingsAlone, placeTiles, type TileId } from './layou
 import { type Item, labelWidth, markStaleTile, statementRow, type Tile } from './tile.js';
 import { busiestTile } from './tiles/busiest.js';
 import { changesTile, findHeldKey } from './tiles/changes.js';
-import { eventKeyPrefix } from './tiles/events.js';
 import { findingsTile } from './tiles/findings.js';
 import { keysTile } from './tiles/keys.js';
 import { loadTile } from './tiles/load.js';
 import { membersTile } from './tiles/members.js';
+import { eventKeyPrefix, pastTile } from './tiles/past.js';
 import { podsTile } from './tiles/pods.js';
 import { spaceTile } from './tiles/space.js';
 
@@ -26,6 +26,7 @@ export interface PlacedTile extends Place {
 
 const makers: Readonly<Record<TileId, (state: OverviewState, room: ScreenRoom) => Tile>> = {
   findings: findingsTile,
+  past: pastTile,
   members: membersTile,
   load: loadTile,
   space: spaceTile,
@@ -36,6 +37,7 @@ const makers: Readonly<Record<TileId, (state: OverviewState, room: ScreenRoom) =
 
 const sources: Readonly<Record<TileId, readonly Source[]>> = {
   findings: ['probe'],
+  past: ['probe'],
   members: ['probe'],
   load: ['probe'],
   space: ['probe'],
@@ -58,14 +60,14 @@ function getTile(state: OverviewState, id: TileId, room: ScreenRoom): Tile {
     field === 'changes' || field === 'recent' || field === 'selected' || state[field] === known?.state[field];
   const fields = Object.keys(state) as (keyof OverviewState)[];
   const tiles = known !== undefined && fields.every(isSame) ? known.tiles : new Map<string, Tile>();
-  if (
-    known?.state.changes !== state.changes ||
-    known?.state.recent !== state.recent ||
-    findHeldKey(state) !== (known && findHeldKey(known.state))
-  ) {
-    for (const outdated of tiles.keys().filter((each) => each.startsWith('changes '))) {
-      tiles.delete(outdated);
-    }
+  const isOutdated = (key: string): boolean =>
+    key.startsWith('past ')
+      ? known?.state.recent !== state.recent || known?.state.selected !== state.selected
+      : key.startsWith('changes ') &&
+        (known?.state.changes !== state.changes ||
+          findHeldKey(state) !== (known && findHeldKey(known.state)));
+  for (const outdated of tiles.keys().filter(isOutdated)) {
+    tiles.delete(outdated);
   }
   const key = `${id} ${room.columns} ${room.rows}`;
   const tile = tiles.get(key) ?? fillEmpty(markStaleTile(makers[id](state, room), findTileAge(state, id)));
@@ -77,24 +79,33 @@ function getTile(state: OverviewState, id: TileId, room: ScreenRoom): Tile {
 const fillEmpty = (tile: Tile): Tile =>
   tile.items.length > 0 ? tile : { ...tile, items: [{ key: tile.name, rows: [[]], link: tile.link }] };
 
-const foldedIds = ['members', 'space', 'keys', 'pods', 'changes'] as const;
+const foldedIds = ['past', 'members', 'space', 'keys', 'pods', 'changes'] as const;
+
+const countPastRows = (state: OverviewState, columns: number): number =>
+  getTile(state, 'past', { columns, rows: 1 }).items.length;
 
 /** Rows for what happened before an outage, whose explanation gets the others. */
 const outageRows = 3;
 
-/** Without room for tiles, each becomes one row below the findings, and the changes get the rest. */
+/** Without room for tiles, each becomes one row below the findings, and the events and then the changes get the rest. */
 function foldTiles(state: OverviewState, { columns, rows }: ScreenRoom): Tile {
-  const ids = isCutOff(state) ? (['members', 'changes'] as const) : foldedIds;
+  const ids = isCutOff(state) ? (['past', 'members', 'changes'] as const) : foldedIds;
   const findings = getTile(state, 'findings', {
     columns,
     rows: Math.max(2, rows - ids.length - (isCutOff(state) ? outageRows : 0)),
   });
   const free = Math.max(0, rows - ids.length - sumOf(findings.items, (item) => item.rows.length));
+  const past = Math.min(free, state.recent?.events.length ? countPastRows(state, columns) : 0);
+  const shares: Partial<Record<TileId, number>> = { past, changes: free - past };
   const folded = ids.flatMap((id): readonly Item[] => {
-    const { name, summary, link, items, ageMs } = getTile(state, id, { columns, rows: Math.max(1, free) });
+    const share = shares[id] ?? 0;
+    const { name, summary, link, items, ageMs } = getTile(state, id, {
+      columns,
+      rows: Math.max(1, shares[id] ?? free),
+    });
     const figure = ageMs === undefined ? statementRow(summary) : markStaleRow(statementRow(summary), ageMs);
     const row = [span(name.padEnd(labelWidth), 'plain', true), ...figure];
-    return [{ key: `tile ${id}`, rows: [row], link }, ...(id === 'changes' ? items.slice(0, free) : [])];
+    return [{ key: `tile ${id}`, rows: [row], link }, ...items.slice(0, share)];
   });
   return { ...findings, items: [...findings.items, ...folded] };
 }
@@ -104,7 +115,7 @@ function arrangeAfresh(state: OverviewState, room: OverviewRoom): readonly Place
     // The other tiles would describe the earlier cluster.
     return [placeCursor(state, { ...placeFindingsAlone(room), tile: getTile(state, 'findings', room) })];
   }
-  const places = placeTiles(room, isCutOff(state));
+  const places = placeTiles(room, isCutOff(state), countPastRows(state, room.columns));
   const tiles = places.map((place) => ({
     ...place,
     tile: places.length === 1 ? foldTiles(state, room) : getTile(state, place.id, paneRoom(place)),

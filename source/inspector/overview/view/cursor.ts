@@ -3,6 +3,7 @@
 import type { OverviewEvent, OverviewState } from '../state.js';
 import { arrange, listShown, type PlacedTile } from './arrange.js';
 import { contains } from './layout.js';
+import { followLink } from './links.js';
 import type { Item } from './tile.js';
 
 function select(placed: PlacedTile | undefined, item: Item | undefined): readonly OverviewEvent[] {
@@ -57,6 +58,6 @@ export function clickOverview(state: OverviewState, column: number, row: number)
   }
   const item = listByRow(placed)[row - placed.top - 1];
   return item !== undefined && item === placed.selected
-    ? [{ type: 'link-followed', intents: item.link.intents }]
+    ? [followLink(item.link)]
     : select(placed, item ?? listShown(placed).at(-1));
 }

@@ -1,9 +1,9 @@
-/** Places the tiles. Only the size of the terminal decides, so that no finding and no notice moves a tile. */
+/** Places the tiles. No finding and no notice moves a tile, and only the last hour takes rows, from the changes. */
 
 import { frameColumns, frameRows, type ScreenRoom } from '../../components/screen-room.js';
 import type { OverviewRoom } from '../state.js';
 
-export type TileId = 'findings' | 'members' | 'load' | 'space' | 'keys' | 'pods' | 'changes';
+export type TileId = 'findings' | 'past' | 'members' | 'load' | 'space' | 'keys' | 'pods' | 'changes';
 
 /** A tile with its border, in cells from the upper left corner of the pane. */
 export interface Place extends ScreenRoom {
@@ -14,7 +14,7 @@ export interface Place extends ScreenRoom {
 
 const tiledMin: ScreenRoom = { columns: 72, rows: 22 };
 const loadColumnsMin = 110;
-/** From this size on, Changes stands beside Keys and Load. */
+/** From this size on, Changes stands beside the last hour. */
 const wideMin: ScreenRoom = { columns: 160, rows: 44 };
 const roomyRowsMin = 32;
 
@@ -26,6 +26,9 @@ const heights = [
 ];
 const heightsMin = { findings: 4, upper: 5, lower: 5 };
 
+/** The header, the tabs and the footer. */
+const chromeRows = 3;
+
 export const placeFindingsAlone = ({ columns, rows }: OverviewRoom): Place => ({
   id: 'findings',
   left: 0,
@@ -34,8 +37,11 @@ export const placeFindingsAlone = ({ columns, rows }: OverviewRoom): Place => ({
   rows: rows + frameRows,
 });
 
-/** Returns only the findings if the terminal has no room for tiles. The lowest tiles give their rows to notices. */
-export function placeTiles(room: OverviewRoom, isDown: boolean): readonly Place[] {
+/**
+ * Returns only the findings if the terminal has no room for tiles. The lowest tiles give their rows to notices.
+ * @param pastRows the rows that the last hour needs
+ */
+export function placeTiles(room: OverviewRoom, isDown: boolean, pastRows: number): readonly Place[] {
   const { screenRows } = room;
   const [columns, rows] = [room.columns + frameColumns, room.rows + frameRows];
   /** `edges` are the tiles' sides, as shares of the width. */
@@ -46,6 +52,11 @@ export function placeTiles(room: OverviewRoom, isDown: boolean): readonly Place[
         return { id, left, top, columns: right - left, rows: Math.min(bottom, rows) - top };
       })
       .filter((place) => place.rows > frameRows);
+  const placePast = (top: number, bottom: number, edges?: number[]): readonly Place[] => {
+    const end = top + frameRows + Math.max(1, pastRows);
+    const split = bottom - end > frameRows ? end : bottom;
+    return [...placeBand(top, split, ['past'], edges), ...placeBand(split, bottom, ['changes'], edges)];
+  };
   if (columns < tiledMin.columns || screenRows < (isDown ? roomyRowsMin : tiledMin.rows)) {
     return placeBand(0, rows, ['findings']);
   }
@@ -53,28 +64,29 @@ export function placeTiles(room: OverviewRoom, isDown: boolean): readonly Place[
   if (isDown) {
     return [
       ...placeBand(0, rows - upper, ['findings']),
-      ...placeBand(rows - upper, rows, ['members', 'changes'], [0, 0.4, 1]),
+      ...placeBand(rows - upper, rows, ['members'], [0, 0.34]),
+      ...placePast(rows - upper, rows, [0.34, 1]),
     ];
   }
-  const [second, third] = [findings + upper, findings + upper + lower];
+  const third = screenRows - chromeRows - lower;
+  const second = third - upper;
   if (columns >= wideMin.columns && screenRows >= wideMin.rows) {
     return [
       ...placeBand(0, findings, ['findings']),
-      ...placeBand(findings, second, ['members', 'space', 'pods'], [0, 0.34, 0.6, 1]),
-      ...placeBand(second, third, ['keys'], [0, 0.34]),
-      ...placeBand(third, rows, ['load'], [0, 0.34]),
-      ...placeBand(second, rows, ['changes'], [0.34, 1]),
+      ...placeBand(findings, second, ['past', 'changes'], [0, 0.5, 1]),
+      ...placeBand(second, third, ['members', 'space', 'pods'], [0, 0.34, 0.6, 1]),
+      ...placeBand(third, rows, ['keys', 'load'], [0, 0.5, 1]),
     ];
   }
   const hasLoad = columns >= loadColumnsMin;
   const edge = hasLoad ? 0.39 : 0.5;
   return [
     ...placeBand(0, findings, ['findings']),
+    ...placePast(findings, second),
     ...(hasLoad
-      ? placeBand(findings, second, ['members', 'space', 'load'], [0, edge, 0.72, 1])
-      : placeBand(findings, second, ['members', 'space'], [0, edge, 1])),
-    ...placeBand(second, third, ['keys', 'pods'], [0, edge, 1]),
-    ...placeBand(third, rows, ['changes']),
+      ? placeBand(second, third, ['members', 'space', 'load'], [0, edge, 0.72, 1])
+      : placeBand(second, third, ['members', 'space'], [0, edge, 1])),
+    ...placeBand(third, rows, ['keys', 'pods'], [0, edge, 1]),
   ];
 }
 

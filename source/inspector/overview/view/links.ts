@@ -1,14 +1,19 @@
 import type { Finding } from '../../../triage/result/finding.js';
 import { isProblem } from '../../../triage/result/severity.js';
 import type { Intent } from '../../state/intent.js';
-import type { OverviewState } from '../state.js';
+import type { OverviewEvent, OverviewState } from '../state.js';
 
 /** The action of the return key on an item. */
 export interface Link {
   /** One to three words: `what to do`. */
   readonly hint: string;
   readonly intents: readonly Intent[];
+  /** The key of the item that it unfolds or folds. */
+  readonly unfolds?: string;
 }
+
+export const followLink = ({ intents, unfolds }: Link): OverviewEvent =>
+  unfolds === undefined ? { type: 'link-followed', intents } : { type: 'item-unfolded', key: unfolds };
 
 export const watchLink: Link = { hint: 'watch', intents: [{ type: 'focus', pane: 'watch' }] };
 

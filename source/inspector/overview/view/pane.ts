@@ -6,7 +6,7 @@ import type { Intent } from '../../state/intent.js';
 import type { OverviewEvent, OverviewState } from '../state.js';
 import { arrange, findOverviewSubject, findSelected, listShown } from './arrange.js';
 import { moveSideways, moveVertically } from './cursor.js';
-import { snapshotLink } from './links.js';
+import { followLink, snapshotLink } from './links.js';
 import { itemLines, titleRow } from './tile.js';
 import { hasPodsTile } from './tiles/pods.js';
 
@@ -23,9 +23,10 @@ export const overviewBindings: readonly Binding<OverviewState, OverviewEvent>[] 
   {
     keys: ['return'],
     action: 'overview.open',
-    description: 'show the selected finding, member, directory, node, pod, event or change in its pane',
+    description:
+      'show the selected finding, member, directory, node, pod or change in its pane, or unfold an event',
     hint: (state) => findSelected(state)?.link.hint,
-    run: (state) => [{ type: 'link-followed', intents: findSelected(state)?.link.intents ?? [] }],
+    run: (state) => [followLink(findSelected(state)?.link ?? { hint: '', intents: [] })],
   },
   {
     keys: ['p'],

@@ -264,7 +264,10 @@ function chainLines(all: Chain, width: number): readonly PaneLine[] {
 }
 
 function pastLines({ recent, isFile }: TriageState, width: number, nowMs?: number): readonly PaneLine[] {
-  const lines = recent && !isFile ? summarizePast(recent, nowMs ?? recent.toMs, width - indent.length) : [];
+  const lines =
+    recent && !isFile
+      ? summarizePast(recent, nowMs ?? recent.toMs, { width: width - indent.length, hint: '0 shows all' })
+      : [];
   return lines.map((line, index) => ({
     key: `past ${index}`,
     row: [span(`${pastSign} `, 'dim'), span(line)],

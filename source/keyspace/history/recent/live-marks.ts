@@ -1,4 +1,4 @@
-/** Continues a timeline with the rollouts and incidents of a live watch. */
+/** Continues a timeline with the rollouts, incidents and activity of a live watch. */
 
 import type { LoggedChange } from '../../../../node-core/offline/history/log-history.js';
 import { type Event, Event_EventType, type KeyValue } from '../../../../proto/generated/mvccpb.js';
@@ -19,7 +19,9 @@ import {
 import { findRegistryPlace, type RegistryPlace } from '../timeline/registry-places.js';
 import { type RolloutPorts, readRollouts, workloadResources } from '../timeline/rollouts.js';
 import { boundRevisions } from '../timeline/time-bounds.js';
-import type { Timeline, TimelineClock, TimelineMark } from '../timeline/timeline.js';
+import type { TimelineClock, TimelineMark } from '../timeline/timeline.js';
+import { LiveActivity } from './activity/live-activity.js';
+import type { RecentTimeline } from './recent-timeline.js';
 
 type LivePorts = Pick<RolloutPorts, 'roots' | 'readLive'> & Pick<DeletionPorts, 'readStored'>;
 
@@ -40,6 +42,7 @@ const markedPuts =
 
 export class LiveMarks {
   readonly #ports: LivePorts;
+  readonly #activity: LiveActivity;
   #noted: NotedRevision[] = [];
   #size = { changes: 0, bytes: 0 };
   #history: DeletionHistory = { deletions: [], writes: [], unnamed: [] };
@@ -49,15 +52,17 @@ export class LiveMarks {
 
   constructor(ports: LivePorts) {
     this.#ports = ports;
+    this.#activity = new LiveActivity(ports.roots);
   }
 
   /** True if `update` may find something new. */
   get hasNews(): boolean {
-    return this.#noted.length > 0;
+    return this.#noted.length > 0 || this.#activity.hasWrites;
   }
 
   /** @param events with their previous values, decrypted */
   note(events: readonly Event[], atMs: number): void {
+    this.#activity.note(events, atMs);
     for (const { type, kv, prevKv } of events) {
       const isDeletion = type === Event_EventType.DELETE;
       if (kv !== undefined && this.#canMark(fromBytes(kv.key), isDeletion)) {
@@ -121,7 +126,11 @@ export class LiveMarks {
    * overlap.
    * @throws EtcdError
    */
-  async update(past: Timeline, nowMs: number): Promise<Timeline | undefined> {
+  async update(past: RecentTimeline, nowMs: number): Promise<RecentTimeline | undefined> {
+    const { activity, isChanged } = this.#activity.update(past, nowMs);
+    if (this.#noted.length === 0 && !isChanged) {
+      return undefined;
+    }
     const noted = this.#noted.filter(({ revision }) => revision > past.toRevision);
     this.#noted = [];
     this.#size = { changes: 0, bytes: 0 };
@@ -146,9 +155,9 @@ export class LiveMarks {
     const texts = added
       .map(({ fromRevision, toRevision, text }) => `${fromRevision} ${toRevision} ${text}`)
       .join();
-    const isSame = texts === this.#lastTexts;
+    const isSame = texts === this.#lastTexts && !isChanged;
     this.#lastTexts = texts;
-    return isSame ? undefined : { ...past, marks: [...past.marks, ...added] };
+    return isSame ? undefined : { ...past, activity, marks: [...past.marks, ...added] };
   }
 
   async #read(noted: readonly NotedRevision[], clock: TimelineClock): Promise<void> {

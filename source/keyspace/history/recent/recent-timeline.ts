@@ -2,10 +2,17 @@ import { sumOf } from '../../../base/collections.js';
 import { hourMs } from '../../../base/text/quantities.js';
 import { readNewestRevision } from '../find-moment.js';
 import { NoLogError } from '../log/past.js';
-import type { ChangeSource } from '../timeline/change-reader.js';
+import { ChangeReader, type ChangeSource } from '../timeline/change-reader.js';
 import { readTimeline, type TimelinePorts } from '../timeline/read-timeline.js';
 import type { Timeline } from '../timeline/timeline.js';
+import type { Activity } from './activity/activity.js';
+import { readActivity } from './activity/read-activity.js';
 import { type RecentPorts, RecentSource } from './recent-source.js';
+
+export interface RecentTimeline extends Timeline {
+  /** Undefined in a part, because it is read last. */
+  readonly activity?: Activity;
+}
 
 interface Ports extends Pick<TimelinePorts, 'reads' | 'isFile' | 'onPart'> {
   /** Awaited after each page, with the number of its changes. */
@@ -25,7 +32,7 @@ export async function readRecentTimeline(
   recent: RecentSource,
   endMs: number,
   ports: Ports,
-): Promise<Timeline> {
+): Promise<RecentTimeline> {
   let floor = recent.newest - changesMax;
   let changeCount = 0;
   const source: ChangeSource = {
@@ -62,13 +69,18 @@ export async function readRecentTimeline(
   );
   const isAtLimit = timeline.isAtBeginning && timeline.fromRevision <= floor + 1;
   // The names of the API servers may be in revisions that were not read.
-  return {
+  const read = {
     ...timeline,
     isAtBeginning: timeline.isAtBeginning && !isAtLimit,
     isAtLimit,
     marks: timeline.marks.filter(({ kind }) => kind !== 'bypass'),
     writers: undefined,
   };
+  ports.onPart?.(read);
+  const { client, openKeyring, signal } = recent.ports;
+  const reader = new ChangeReader(recent, { signal }, openKeyring && (() => openKeyring(client)));
+  const pace = (revisions: number) => Promise.all([ports.pace?.(revisions), ports.reads.pause?.()]);
+  return { ...read, activity: await readActivity(read, { reader, pace }) };
 }
 
 /**
@@ -78,7 +90,7 @@ export async function readRecentTimeline(
  */
 export async function readWalTimeline(
   ports: Omit<RecentPorts, 'isWalOnly' | 'spans'> & Omit<Ports, 'onPart'>,
-): Promise<Timeline | undefined> {
+): Promise<RecentTimeline | undefined> {
   const { reads, isFile, signal } = ports;
   let part: Timeline | undefined;
   const onPart = (timeline: Timeline): void => {

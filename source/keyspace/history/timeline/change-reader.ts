@@ -21,7 +21,18 @@ import type { RevisionRange } from './timeline.js';
 
 export type ChangeSource = Pick<LogHistory, 'reach' | 'changes' | 'marks'>;
 
-export type KeySelection = { readonly key: ByteString } | { readonly prefix: ByteString };
+/** `to` is not included. */
+export type KeySelection =
+  | { readonly key: ByteString }
+  | { readonly prefix: ByteString }
+  | { readonly from: ByteString; readonly to: ByteString };
+
+function toBounds(keys: KeySelection): readonly [from: ByteString, to: ByteString] {
+  if ('key' in keys) {
+    return [keys.key, keyAfter(keys.key)];
+  }
+  return 'prefix' in keys ? [keys.prefix, prefixEnd(keys.prefix)] : [keys.from, keys.to];
+}
 
 /** Reads a history's changes page by page, and decodes their values. */
 export class ChangeReader {
@@ -39,9 +50,20 @@ export class ChangeReader {
     this.#openKeyring = openKeyring;
   }
 
-  async *readPages(keys: KeySelection, range: RevisionRange, values: ChangesRequest['values']) {
-    const [from, to] = 'key' in keys ? [keys.key, keyAfter(keys.key)] : [keys.prefix, prefixEnd(keys.prefix)];
-    const request = { key: rangeStart(from), rangeEnd: rangeEnd(to), toRevision: range.toRevision, values };
+  async *readPages(
+    keys: KeySelection,
+    range: RevisionRange,
+    values: ChangesRequest['values'],
+    options: Pick<ChangesRequest, 'isPreviousOptional'> = {},
+  ) {
+    const [from, to] = toBounds(keys);
+    const request = {
+      ...options,
+      key: rangeStart(from),
+      rangeEnd: rangeEnd(to),
+      toRevision: range.toRevision,
+      values,
+    };
     const ask = (fromRevision: number | undefined) => {
       this.#options.signal?.throwIfAborted();
       const isOver = fromRevision === undefined || fromRevision > range.toRevision;

@@ -51,7 +51,7 @@ function addTimes(marks: readonly PlacedLogMark[], clock: TimelineClock): readon
   });
 }
 
-type Description = Pick<TimelineMark, 'kind' | 'text' | 'facts' | 'memberBits'>;
+type Description = Pick<TimelineMark, 'kind' | 'text' | 'facts' | 'memberBits' | 'isCleared'>;
 
 function describeMark(mark: PlacedLogMark, nameOf: (id: bigint | number) => string): Description | undefined {
   switch (mark.kind) {
@@ -67,7 +67,7 @@ function describeMark(mark: PlacedLogMark, nameOf: (id: bigint | number) => stri
     case 'alarm': {
       const [member, alarm] = [nameOf(mark.memberId), safeText(mark.alarm)];
       const text = `alarm ${alarm} ${mark.isRaised ? 'raised by' : 'cleared for'} member ${member}`;
-      return { kind: 'alarm', text, facts: { member, alarm } };
+      return { kind: 'alarm', text, facts: { member, alarm }, isCleared: !mark.isRaised };
     }
     case 'membership': {
       const member = nameOf(mark.memberId);
@@ -141,7 +141,7 @@ export function findHoleMarks(holes: readonly RevisionRange[], clock: TimelineCl
 
 /** Kubernetes gives up on a node whose Lease is this old. */
 const silenceMs = 40_000;
-const silentRevisionsMax = 20;
+export const silentRevisionsMax = 20;
 
 /** A working Kubernetes renews its Leases every few seconds. */
 export function findClockMarks(

@@ -23,8 +23,10 @@ import { type RolloutPorts, readRollouts, workloadResources } from './rollouts.j
 import { boundRevisions } from './time-bounds.js';
 import type { RevisionRange, Timeline, TimelineClock, UntimedMark, WritersCheck } from './timeline.js';
 
-export interface CollectorPorts extends RolloutPorts, DeletionPorts, Pick<Timeline, 'origin' | 'endMs'> {
-  readonly hasRegistry: boolean;
+export interface CollectorPorts
+  extends RolloutPorts,
+    DeletionPorts,
+    Pick<Timeline, 'origin' | 'endMs' | 'root'> {
   readonly apiServerName: string | undefined;
   readonly memberNames: MemberNames;
 }
@@ -108,7 +110,7 @@ export class TimelineCollector {
   #note(logged: LoggedRevision, leads: Leads): void {
     // In Kubernetes, Events end with their leases all the time.
     const isDeletion = logged.blindRange !== undefined || logged.changes.some((change) => change.isDeletion);
-    if (logged.isLeaseEnd ? !this.#ports.hasRegistry : isDeletion) {
+    if (logged.isLeaseEnd ? this.#ports.root === undefined : isDeletion) {
       leads.deletions.noteUnnamed(logged);
     }
     for (const change of logged.changes) {
@@ -148,7 +150,7 @@ export class TimelineCollector {
     logMarks: readonly PlacedLogMark[],
     view: Pick<Timeline, 'fromRevision' | 'isAtBeginning'> & { readonly isFinal: boolean },
   ): Timeline {
-    const { origin, endMs, newestRevision, memberNames } = this.#ports;
+    const { origin, root, endMs, newestRevision, memberNames } = this.#ports;
     const { fromRevision, isAtBeginning, isFinal } = view;
     const holes = this.#blocks
       .flatMap((block) => block.holes)
@@ -177,7 +179,7 @@ export class TimelineCollector {
     const totals = this.#sumCounts(fromRevision);
     const writers = isFinal ? this.#checkWriters(clock, fromRevision, holes) : undefined;
     const range = { fromRevision, toRevision: newestRevision };
-    return { ...range, origin, isAtBeginning, totals, holes, clock, endMs, marks, writers };
+    return { ...range, origin, root, isAtBeginning, totals, holes, clock, endMs, marks, writers };
   }
 
   #sumCounts(fromRevision: number): Float64Array {
@@ -198,8 +200,8 @@ export class TimelineCollector {
     from: number,
     holes: readonly RevisionRange[],
   ): WritersCheck | undefined {
-    const { origin, hasRegistry } = this.#ports;
-    if (!hasRegistry && !this.#servers.isProven) {
+    const { origin, root } = this.#ports;
+    if (root === undefined && !this.#servers.isProven) {
       return undefined;
     }
     return origin.kind === 'log'

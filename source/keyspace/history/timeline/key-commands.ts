@@ -7,6 +7,8 @@ export const formatKey = (key: ByteString): string => keyText(toBytes(key));
 export const findCommonPrefix = (one: ByteString, other: ByteString): ByteString =>
   one.slice(0, commonPrefixLength(one, other));
 
+export const findDirectory = (key: ByteString): ByteString => key.slice(0, key.lastIndexOf('/') + 1);
+
 export const findTopDirectory = (key: ByteString): ByteString => key.slice(0, key.indexOf('/', 1) + 1);
 
 /** Returns the arguments that name a key. A key that cannot be typed, or looks like a flag, is hexadecimal. */

@@ -192,7 +192,7 @@ async function prepare(ports: TimelinePorts) {
       readStored,
       origin,
       endMs,
-      hasRegistry: root !== undefined,
+      root,
       apiServerName: ports.apiServerName,
       // Without names, members are called by their ids.
       memberNames: new Map(list?.members.map(({ id, name }) => [id, name])),

@@ -80,6 +80,8 @@ export interface TimelineMark extends UntimedMark {
   readonly isUnplaced?: boolean | undefined;
   /** The low 16 bits of the id of a member that started or was added. A new member can have an old name. */
   readonly memberBits?: number | undefined;
+  /** True if an alarm was cleared, and not raised. */
+  readonly isCleared?: boolean;
   /** True for an incident that a short list leaves out. */
   readonly isMinor?: boolean;
   readonly incident?: Incident;
@@ -117,6 +119,8 @@ export interface Timeline extends RevisionRange {
   readonly origin:
     | { readonly kind: 'log' }
     | { readonly kind: 'cluster'; readonly reason: string; readonly isCut: boolean };
+  /** The root of Kubernetes' registry, if there is one. */
+  readonly root?: ByteString | undefined;
   /** True if the history that can be read begins at `fromRevision`. */
   readonly isAtBeginning: boolean;
   /** True if a read that nobody has asked for ended at its limit, before the start of its period. */

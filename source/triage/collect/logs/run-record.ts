@@ -23,6 +23,7 @@ import {
 } from '../../evidence/logs/runs.js';
 import { readEtcdLog } from './etcd-log.js';
 import { findOomKill } from './kernel-log.js';
+import { readSilences } from './logged-silences.js';
 
 /** Works whether etcd runs or not. */
 export async function readRunRecord(
@@ -38,7 +39,7 @@ export async function readRunRecord(
   const containers = runs.some(({ pod }) => pod)
     ? await ignoreFailedReads(() => readPodRuns(host, 'etcd'))
     : [];
-  const recorded = runs.map((run) => recordRun(run, containers, nowMs));
+  const recorded = runs.map((run) => recordRun(run, containers, nowMs, run === runs.at(-1)));
   const killedAt = recorded.findLastIndex(
     (run, at) => run !== undefined && nowMs - run.toMs < hourMs && mayBeOomKill(run, at === runs.length - 1),
   );
@@ -98,8 +99,13 @@ function countRestarts(runs: readonly Run[]): number | undefined {
 const startSlackMs = 1_000;
 
 /** Returns undefined for lines without a time, and for lines of systemd about a process that never ran. */
-function recordRun(run: Run, containers: readonly PodRun[], nowMs: number): RecordedRun | undefined {
-  const { startMs, endMs, isCut, entries } = run;
+function recordRun(
+  run: Run,
+  containers: readonly PodRun[],
+  nowMs: number,
+  isLast: boolean,
+): RecordedRun | undefined {
+  const { startMs, endMs, isCut, entries, bootId } = run;
   if (startMs === undefined || endMs === undefined) {
     return undefined;
   }
@@ -108,12 +114,15 @@ function recordRun(run: Run, containers: readonly PodRun[], nowMs: number): Reco
     .find((each) => startMs <= (each.endMs || Infinity));
   const ofContainer = container && findContainerEnd(container);
   const toMs = Math.max(endMs, (ofContainer ? container?.endMs : run.end?.entry.atMs) ?? 0);
+  const end = findEnd(run, ofContainer);
   return {
     fromMs: container?.startMs ?? startMs,
     toMs,
     isCut: isCut && container === undefined,
     servedMs: run.hasServed ? nowMs - (entries.find(isServing)?.atMs ?? startMs) : undefined,
-    end: findEnd(run, ofContainer),
+    end,
+    bootId,
+    silences: readSilences(entries, isLast && end === undefined ? Infinity : toMs),
     ...readLeaderLines(entries, toMs),
   };
 }

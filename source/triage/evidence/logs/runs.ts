@@ -35,6 +35,19 @@ export interface RecordedRun {
   readonly end: RecordedEnd | undefined;
   /** Oldest first. */
   readonly leaders: readonly LoggedLeader[];
+  readonly silences?: readonly LoggedSilence[];
+  /** The boot of the host, if the log is a journal. */
+  readonly bootId?: string | undefined;
+}
+
+/** A time during which the member could not reach a peer, or else stalled itself. */
+export interface LoggedSilence {
+  readonly peerId: bigint | undefined;
+  readonly fromMs: number;
+  /** Infinity if it lasts. */
+  readonly toMs: number;
+  /** True if it began before `fromMs`. Only a connection that is closed or refused shows at once. */
+  readonly isLate?: boolean;
 }
 
 export type RecordedEnd = EndReason | { readonly reason: 'fatal-error' };

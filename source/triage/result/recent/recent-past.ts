@@ -1,5 +1,6 @@
 /** The last hour of a cluster, as far as a source proves it. All times are on this host's wall clock. */
 
+import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { hourMs } from '../../../base/text/quantities.js';
 import type { TimeBounds, TimelineMark } from '../../../keyspace/history/timeline/timeline.js';
 
@@ -12,8 +13,14 @@ export interface Since {
 }
 
 export interface RecentEvent {
-  /** `restart` is a start with proof of an earlier run. `stop` is an end or a silence that no start explains. */
+  /**
+   * `outage` is a time during which something was down. `restart` is a start with proof of an earlier run. `stop` is an
+   * end or a silence that no start explains. `change` is a person's change, and `routine` is all that merely repeats.
+   */
   readonly kind:
+    | 'outage'
+    | 'change'
+    | 'routine'
     | 'start'
     | 'restart'
     | 'stop'
@@ -25,11 +32,26 @@ export interface RecentEvent {
     | 'incident';
   /** A text without a time, which can follow it: `m1 restarted`, `deployment shop/web deleted`. */
   readonly text: string;
-  /** True if the text ends with a duration. `time` is its beginning. */
-  readonly hasDuration?: boolean;
-  /** Says why the earlier run ended, if a witness says so. */
+  /** A clause that says why it happened, if a witness says so. */
   readonly cause?: string | undefined;
+  /** The part that matters most, such as `m2 became the leader`. */
+  readonly result?: string | undefined;
   readonly time: TimeBounds;
+  /** Set if the text ends with a duration. `time` is then its beginning. */
+  readonly endMs?: number | undefined;
+  /** True if it stands for repeated events, and `time` is the time of the last. */
+  readonly isRepeated?: boolean;
+  /** The events that belong to it, oldest first. */
+  readonly parts?: readonly RecentEvent[];
+  /** True if it only stands for its parts, and is no event of its own. */
+  readonly isSummary?: boolean;
+  /** True for the beginning of a new cluster and the election of a lone member, which are no news. */
+  readonly isMinor?: boolean;
+  /** The object that was changed, and the revision of the change. */
+  readonly key?: ByteString | undefined;
+  readonly revision?: number | undefined;
+  /** The process that has ended. */
+  readonly run?: { readonly program: string; readonly host: string; readonly endMs: number } | undefined;
   /** The member that started or stopped, or the winner of an election if it is known. */
   readonly memberId?: bigint | undefined;
   /** The term that an election began. */
@@ -39,6 +61,10 @@ export interface RecentEvent {
 }
 
 export const isStart = ({ kind }: RecentEvent): boolean => kind === 'start' || kind === 'restart';
+
+/** Lists each event with its parts, and the parts in place of a summary. */
+export const listAllEvents = (events: readonly RecentEvent[]): readonly RecentEvent[] =>
+  events.flatMap((event) => [...(event.isSummary ? [] : [event]), ...listAllEvents(event.parts ?? [])]);
 
 /** `up` is a member that runs in an unknown role. */
 export interface MemberPeriod {
@@ -71,14 +97,10 @@ export interface RecentPast {
   readonly fromMs: number;
   readonly toMs: number;
   readonly sources: readonly PastSource[];
-  /** Oldest first. The elections are the events of that kind. */
+  /** The rows, oldest first. */
   readonly events: readonly RecentEvent[];
   /** In the order of the evidence's members. Empty for a file, kine and a proxy. */
   readonly members: readonly MemberPast[];
-  /** True if the cluster was created within the hour, and not from a snapshot. */
-  readonly isNew?: boolean;
-  /** The changes of the leader that the metrics prove for the hour. The events may have more or fewer. */
-  readonly leaderChanges?: number;
   readonly leader: { readonly id: bigint; readonly since: Since } | undefined;
 }
 

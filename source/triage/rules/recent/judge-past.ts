@@ -2,11 +2,14 @@
 
 import { hexId } from '../../../base/text/quantities.js';
 import { findValue } from '../../../host/probe-result.js';
+import type { MirroredRun } from '../../../keyspace/history/recent/activity/activity.js';
+import type { RecentTimeline } from '../../../keyspace/history/recent/recent-timeline.js';
 import { narrowBounds } from '../../../keyspace/history/timeline/time-bounds.js';
 import type { TimeBounds, Timeline } from '../../../keyspace/history/timeline/timeline.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import {
   findLeader,
+  findVoters,
   isFromSnapshot,
   isRunning,
   isSilent,
@@ -18,6 +21,7 @@ import { findLocal } from '../../evidence/host/own-member.js';
 import {
   firstTerm,
   isStart,
+  listAllEvents,
   type MemberPast,
   type PastSource,
   type RecentEvent,
@@ -25,13 +29,14 @@ import {
   recentMs,
   type Since,
 } from '../../result/recent/recent-past.js';
-import { describeElection, listMarkEvents, listMemberEvents, listSeenChanges } from './events.js';
-import { orderEvents } from './order-events.js';
+import { describeElection, listMarkEvents, listSeenChanges } from './events.js';
+import { listRows } from './list-rows.js';
 import { listPeriods, type MemberSightings } from './periods.js';
 import { addProbe, countLeaderChanges, type ProbedSightings } from './probed-sightings.js';
-import { type MirroredEnd, seeHostRecord, seeMirrorPods, seeTimeline } from './recorded-sightings.js';
+import { seeHostRecord, seeMirrorPods, seeTimeline } from './recorded-sightings.js';
 import {
   joinSightings,
+  joinSilences,
   keyOf,
   type MemberKey,
   type SeenTerm,
@@ -43,8 +48,8 @@ interface PastEvidence {
   readonly evidence: ClusterEvidence;
   /** All probes of the inspector, including `evidence`. */
   readonly probed?: ProbedSightings | undefined;
-  readonly timeline?: Timeline | undefined;
-  readonly mirrorPods?: readonly MirroredEnd[] | undefined;
+  readonly timeline?: RecentTimeline | undefined;
+  readonly mirrorPods?: readonly MirroredRun[] | undefined;
 }
 
 const nothing: Sightings = { runs: [], terms: [] };
@@ -54,64 +59,81 @@ export function judgePast(given: PastEvidence): RecentPast {
   const hour = { fromMs: evidence.probedAtMs - recentMs, toMs: evidence.probedAtMs };
   const hasMembers = evidence.sqlStore === undefined && evidence.isProxied !== true;
   const members = hasMembers ? evidence.members : [];
+  const recorded = hasMembers ? seeHostRecord(evidence) : { ...nothing, silences: [] };
   const seen = [
-    hasMembers ? seeHostRecord(evidence) : nothing,
+    recorded,
     probed,
-    seeMirrorPods(mirrorPods, { ...evidence, members }),
+    ...[mirrorPods, timeline?.activity?.mirroredRuns ?? []].map((pods) =>
+      seeMirrorPods(pods, { ...evidence, members }),
+    ),
     timeline ? seeTimeline(timeline, { members }) : nothing,
   ].reduce(joinSightings, nothing);
-  const terms = orderTerms(seen.terms);
+  const [terms, silences] = [orderTerms(seen.terms), joinSilences(probed.silences, recorded.silences)];
   const select = (member: MemberKey): MemberSightings => ({
     member,
     runs: seen.runs.filter((run) => run.member === member),
-    silences: probed.silences.filter((silence) => silence.member === member),
+    silences: silences.filter((silence) => silence.member === member),
     respondedMs: probed.runs.findLast((run) => run.member === member)?.toMs,
     terms,
   });
   const nameOf = (key: MemberKey): string => (typeof key === 'bigint' ? labelOf(evidence, key) : key);
   const marked = timeline ? listMarkEvents(timeline) : [];
-  const keys = new Set([...seen.runs, ...probed.silences].map(({ member }) => member));
-  const all = [
-    ...[...keys].flatMap((key) => listMemberEvents(select(key), nameOf(key), hour.toMs)),
-    ...terms.map((term) => describeElection(term, nameOf)),
-    ...marked,
-    ...listSeenChanges(evidence, marked),
-  ];
-  const outages = (members.length === 1 ? members : [])
-    .flatMap((member) => listPeriods({ ...select(keyOf(member)), silences: [] }, hour))
-    .filter(({ state }) => state === 'down');
-  const ordered = orderEvents(all, { marks: timeline?.marks ?? [], memberCount: members.length, outages });
-  const recent = selectRecent(ordered, isSilent(evidence) ? findLastWriteMs(timeline, hour.toMs) : hour.toMs);
-  const events = isFromSnapshot(evidence) ? addRestore(recent) : recent;
+  const elections = terms.map((term) => describeElection(term, nameOf));
+  const first = elections.find(({ term }) => term === firstTerm);
+  const events = listRows({
+    timeline,
+    members: [...new Set([...seen.runs, ...silences].map(({ member }) => member))].map(select),
+    nameOf,
+    voters: hasMembers ? findVoters(evidence).map(memberLabel) : [],
+    memberCount: members.length,
+    events: [
+      ...(first && isFromSnapshot(evidence) ? [describeRestore(first)] : []),
+      ...elections,
+      ...marked,
+      ...listSeenChanges(evidence, marked),
+    ],
+    leaderChanges: hasMembers ? countLeaderChanges(evidence) : 0,
+    beginning: isFromSnapshot(evidence) ? undefined : first?.time,
+    nowMs: hour.toMs,
+    endMs: isSilent(evidence) ? findLastWriteMs(timeline, hour.toMs) : hour.toMs,
+  });
   const leader = hasMembers ? findLeader(listStatuses(evidence)) : undefined;
   const elected = terms.find(({ term }) => term === leader?.term)?.elected;
   return {
     ...hour,
     sources: [...listTimelineSources(timeline, hour), ...listMemberSources(evidence, probed, hour)],
     events,
-    members: members.map((member) => describeMember(member, select(keyOf(member)), events, hour)),
-    isNew: !isFromSnapshot(evidence) && events.some(({ term }) => term === firstTerm),
-    leaderChanges: hasMembers ? countLeaderChanges(evidence) : 0,
+    members: members.map((member) =>
+      describeMember(member, select(keyOf(member)), listAllEvents(events), hour),
+    ),
     leader: leader && elected && { id: leader.id, since: toSince(elected, hour.toMs) },
   };
 }
 
 /** The past of a file ends with its last write. Its server says nothing about the members that wrote it. */
-export function judgeFilePast(timeline: Timeline, nowMs: number): RecentPast {
+export function judgeFilePast(timeline: RecentTimeline, nowMs: number): RecentPast {
   const toMs = findLastWriteMs(timeline, nowMs);
   const hour = { fromMs: toMs - recentMs, toMs };
   const { runs, terms } = seeTimeline(timeline, { members: [] });
-  const all = [
-    ...[...Map.groupBy(runs, ({ member }) => member)].flatMap(([member, own]) =>
-      listMemberEvents({ member, runs: own, silences: [], terms }, String(member), toMs),
-    ),
-    ...terms.map((term) => describeElection(term, hexId)),
-    ...listMarkEvents(timeline),
-  ];
-  const sources = listTimelineSources(timeline, hour);
-  const memberCount = new Set(runs.map(({ member }) => member)).size;
-  const events = selectRecent(orderEvents(all, { marks: timeline.marks, memberCount, outages: [] }), toMs);
-  return { ...hour, sources, events, members: [], leader: undefined };
+  const members = [...Map.groupBy(runs, ({ member }) => member)].map(([member, own]) => ({
+    member,
+    runs: own,
+    silences: [],
+    terms,
+  }));
+  const events = listRows({
+    timeline,
+    members,
+    nameOf: String,
+    voters: [],
+    memberCount: members.length,
+    events: [...terms.map((term) => describeElection(term, hexId)), ...listMarkEvents(timeline)],
+    leaderChanges: 0,
+    beginning: undefined,
+    nowMs: toMs,
+    endMs: toMs,
+  });
+  return { ...hour, sources: listTimelineSources(timeline, hour), events, members: [], leader: undefined };
 }
 
 const findLastWriteMs = (timeline: Timeline | undefined, nowMs: number): number =>
@@ -127,24 +149,12 @@ function orderTerms(terms: readonly SeenTerm[]): readonly SeenTerm[] {
   });
 }
 
-/**
- * Without a clock, a deletion may be recent, and is listed. Every leader was elected at some time, so an election is
- * listed only if it is provably recent.
- */
-function selectRecent(events: readonly RecentEvent[], endMs: number): readonly RecentEvent[] {
-  return events.filter(
-    ({ kind, time }) =>
-      (kind === 'election' ? (time.earliestMs ?? 0) : (time.latestMs ?? endMs)) >= endMs - recentMs,
-  );
-}
-
 /** A restore begins the terms again. It has no time of its own, so the first election dates it. */
-function addRestore(events: readonly RecentEvent[]): readonly RecentEvent[] {
-  const text = 'the cluster started from a restored snapshot';
-  return events.flatMap((event): readonly RecentEvent[] =>
-    event.term === firstTerm ? [{ kind: 'restore', text, time: event.time }, event] : [event],
-  );
-}
+const describeRestore = ({ time }: RecentEvent): RecentEvent => ({
+  kind: 'restore',
+  text: 'the cluster started from a restored snapshot',
+  time,
+});
 
 const estimateMs = 15_000;
 
@@ -163,11 +173,15 @@ function describeMember(
   hour: Span,
 ): MemberPast {
   const run = isRunning(member) ? seen.runs.findLast(({ toMs }) => toMs >= hour.toMs) : undefined;
+  const own = events.filter(({ memberId }) => memberId === member.id);
+  const outages = own.flatMap(({ kind, time, endMs }) =>
+    kind === 'outage' && endMs !== undefined ? { fromMs: time.latestMs ?? endMs, toMs: endMs } : [],
+  );
   return {
     id: member.id,
     name: memberLabel(member),
-    periods: listPeriods(seen, hour),
-    starts: events.filter((event) => isStart(event) && event.memberId === member.id),
+    periods: listPeriods(seen, outages, hour),
+    starts: own.filter(isStart),
     upSince: run && { atMs: run.fromMs, precision: run.hasStart ? 'exact' : 'at-least' },
   };
 }

@@ -1,11 +1,11 @@
 import type { MemberPeriod } from '../../result/recent/recent-past.js';
-import type { MemberKey, SeenRun, SeenTerm, Span } from './sightings.js';
+import type { MemberKey, SeenRun, SeenTerm, Silence, Span } from './sightings.js';
 
 export interface MemberSightings {
   readonly member: MemberKey;
   /** The member's own runs and silences, oldest first. */
   readonly runs: readonly SeenRun[];
-  readonly silences: readonly Span[];
+  readonly silences: readonly Silence[];
   /** The last probe to which the member responded. */
   readonly respondedMs?: number | undefined;
   readonly terms: readonly SeenTerm[];
@@ -18,18 +18,24 @@ export const listReigns = (terms: readonly SeenTerm[]) =>
       : { leaderId, fromMs: elected.latestMs, toMs },
   );
 
-/** Returns the proven periods of a member within the hour. */
+/**
+ * Returns the proven periods of a member within the hour.
+ * @param outages the times during which it was down before a start
+ */
 export function listPeriods(
   { member, runs, silences, terms }: MemberSightings,
+  outages: readonly Span[],
   hour: Span,
 ): readonly MemberPeriod[] {
   const reigns = listReigns(terms);
   const silentUntilMs = silences.at(-1)?.toMs ?? 0;
-  const stops = runs.flatMap(({ toMs, downUntilMs }, index) =>
-    downUntilMs === undefined
+  const last = runs.at(-1);
+  const stops = [
+    ...outages,
+    ...(last?.downUntilMs === undefined
       ? []
-      : { fromMs: toMs, toMs: Math.min(downUntilMs, runs[index + 1]?.fromMs ?? silentUntilMs) },
-  );
+      : [{ fromMs: last.toMs, toMs: Math.min(last.downUntilMs, silentUntilMs) }]),
+  ];
   const findState = (atMs: number): MemberPeriod['state'] | undefined => {
     const covers = ({ fromMs, toMs }: Span): boolean => fromMs <= atMs && atMs < toMs;
     const isUp = runs.some(covers);

@@ -14,16 +14,16 @@ import { firstTerm, recentMs } from '../../result/recent/recent-past.js';
 import {
   joinSightings,
   keyOf,
-  type MemberKey,
   type SeenRun,
   type SeenTerm,
   type Sightings,
+  type Silence,
   type Span,
 } from './sightings.js';
 
 export interface ProbedSightings extends Sightings {
   /** The times during which a member did not respond, oldest first. */
-  readonly silences: readonly (Span & { readonly member: MemberKey })[];
+  readonly silences: readonly Silence[];
   readonly probedAtMs: number;
 }
 
@@ -145,6 +145,7 @@ function extendSilences(before: ProbedSightings | undefined, { members, probedAt
     ...silences.filter((silence) => !lasting.includes(silence)),
     ...down.map((member) => ({
       member,
+      witness: 'probe' as const,
       fromMs: lasting.find((silence) => silence.member === member)?.fromMs ?? probedAtMs,
       toMs: probedAtMs,
     })),

@@ -1,15 +1,15 @@
 /** Sightings of runs and terms from the supervisors, etcd's log and the WAL. */
 
 import { findValue } from '../../../host/probe-result.js';
+import type { MirroredRun } from '../../../keyspace/history/recent/activity/activity.js';
 import { toMemberBits } from '../../../keyspace/history/timeline/narrow-by-starts.js';
 import type { Timeline } from '../../../keyspace/history/timeline/timeline.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { listStatuses, memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
-import type { ControlPlanePod } from '../../evidence/kubernetes/upgrade/evidence.js';
 import { describeRecordedEnd, findContainerEnd, type LoggedLeader } from '../../evidence/logs/runs.js';
 import { findClockAheadMs } from './probed-sightings.js';
-import { keyOf, type SeenRun, type SeenTerm, type Sightings } from './sightings.js';
+import { keyOf, type SeenRun, type SeenTerm, type Sightings, type Silence } from './sightings.js';
 
 /** Keeps the leaders of the present cluster. A restore begins the terms again, and keeps the members' ids. */
 function dropEarlierClusters(leaders: readonly LoggedLeader[], newestTerm: number): readonly LoggedLeader[] {
@@ -22,21 +22,24 @@ function dropEarlierClusters(leaders: readonly LoggedLeader[], newestTerm: numbe
 }
 
 /** The log may also hold the runs of a member that this host had before. */
-export function seeHostRecord(evidence: ClusterEvidence): Sightings {
+export function seeHostRecord(
+  evidence: ClusterEvidence,
+): Sightings & { readonly silences: readonly Silence[] } {
   const [record, member] = [findValue(findLocal(evidence)?.runs), findMemberOnHost(evidence)];
   if (record === undefined || member === undefined) {
-    return { runs: [], terms: [] };
+    return { runs: [], terms: [], silences: [] };
   }
   const first =
     record.runs.findLastIndex(({ memberId }) => memberId && member.id && memberId !== member.id) + 1;
   const own = record.runs.slice(first);
   const runs = own.map(
-    ({ fromMs, toMs, isCut, end }, index): SeenRun => ({
+    ({ fromMs, toMs, isCut, end, bootId }, index): SeenRun => ({
       member: keyOf(member),
       fromMs,
       toMs,
       hasStart: !isCut,
       isRestart: first === 0 && (record.restarts ?? 0) >= own.length - index,
+      hasRebooted: bootId !== undefined && bootId !== (own[index - 1]?.bootId ?? bootId),
       cause: end && describeRecordedEnd(end),
       // The middle of a log can be missing.
       downUntilMs: end && !own[index + 1]?.isCut ? (own[index + 1]?.fromMs ?? Infinity) : undefined,
@@ -53,14 +56,22 @@ export function seeHostRecord(evidence: ClusterEvidence): Sightings {
     elected: { earliestMs: hasVoted ? fromMs : undefined, latestMs: fromMs },
     heldUntilMs: toMs,
   }));
-  return { runs, terms };
+  const silences = own
+    .flatMap((run) => run.silences ?? [])
+    .flatMap(({ peerId, ...span }): Silence | [] => {
+      if (peerId === undefined) {
+        return { ...span, member: keyOf(member), witness: 'self' };
+      }
+      // A member that was removed ends by itself.
+      return evidence.members.some(({ id }) => id === peerId)
+        ? { ...span, member: peerId, witness: 'peer' }
+        : [];
+    });
+  return { runs, terms, silences };
 }
 
-/** The last run of a master's static pod that has ended, from its mirror pod. Times are on that master's clock. */
-export type MirroredEnd = Pick<ControlPlanePod, 'program' | 'node' | 'lastRun'>;
-
 /** kubeadm names a member after its node. */
-export function seeMirrorPods(pods: readonly MirroredEnd[], { members }: ClusterEvidence): Sightings {
+export function seeMirrorPods(pods: readonly MirroredRun[], { members }: ClusterEvidence): Sightings {
   const runs = pods.flatMap(({ program, node, lastRun }): SeenRun | [] => {
     const member = members.find(({ name }) => name === node);
     const end = lastRun && findContainerEnd(lastRun);

@@ -15,6 +15,14 @@ export interface Span {
   readonly toMs: number;
 }
 
+/** A time during which a member did not respond to the inspector or to this host's member, or by its own log. */
+export interface Silence extends Span {
+  readonly member: MemberKey;
+  readonly witness: 'probe' | 'peer' | 'self';
+  /** True if it was noticed late. */
+  readonly isLate?: boolean | undefined;
+}
+
 /** One process of a member, and the time during which it provably ran. */
 export interface SeenRun extends Span {
   readonly member: MemberKey;
@@ -22,6 +30,8 @@ export interface SeenRun extends Span {
   readonly hasStart: boolean;
   /** True if this source proves an earlier run. */
   readonly isRestart?: boolean | undefined;
+  /** True if its host has booted since the run before it. */
+  readonly hasRebooted?: boolean | undefined;
   /** Why the process ended at `toMs`. */
   readonly cause?: string | undefined;
   /** The supervisor's next start, or infinity. Only set if the end is known. */
@@ -68,8 +78,8 @@ function joinRuns(known: SeenRun, added: SeenRun): SeenRun {
   const hasEnded = known.cause !== undefined && added.toMs <= known.toMs + startSlackMs;
   const { toMs, cause, downUntilMs } = hasEnded || known.toMs > added.toMs ? known : added;
   const isRestart = known.isRestart || added.isRestart;
-  const mark = known.mark ?? added.mark;
-  return { member: known.member, fromMs, hasStart, toMs, cause, downUntilMs, isRestart, mark };
+  const [mark, hasRebooted] = [known.mark ?? added.mark, known.hasRebooted || added.hasRebooted];
+  return { member: known.member, fromMs, hasStart, toMs, cause, downUntilMs, isRestart, hasRebooted, mark };
 }
 
 const joinTerms = (known: SeenTerm, added: SeenTerm): SeenTerm => ({
@@ -95,4 +105,27 @@ export function joinSightings(known: Sightings, added: Sightings): Sightings {
       .map((same) => same.reduce(joinTerms))
       .sort((one, other) => one.term - other.term),
   };
+}
+
+/** A peer notices a silence up to this much later than a probe. */
+const noticeMs = 5_000;
+
+/**
+ * Joins the silences of the log to those of the probes, oldest first.
+ * @param logged a silence that lasts has no end. It counts only if the probes find the member silent too
+ */
+export function joinSilences(probed: readonly Silence[], logged: readonly Silence[]): readonly Silence[] {
+  const overlaps = (one: Silence, other: Silence): boolean =>
+    one.member === other.member && one.fromMs <= other.toMs + noticeMs && other.fromMs <= one.toMs + noticeMs;
+  const extended = probed.map((silence) => {
+    const earlier = logged.filter(
+      (each) => overlaps(each, silence) && probed.find((other) => overlaps(each, other)) === silence,
+    );
+    const first = earlier.find(({ fromMs }) => fromMs < silence.fromMs);
+    return first === undefined ? silence : { ...silence, fromMs: first.fromMs, isLate: first.isLate };
+  });
+  const others = logged.filter(
+    (each) => each.toMs < Infinity && !probed.some((silence) => overlaps(each, silence)),
+  );
+  return [...extended, ...others].sort((one, other) => one.fromMs - other.fromMs);
 }

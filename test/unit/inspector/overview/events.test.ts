@@ -101,17 +101,26 @@ function select(start: OverviewState, wanted: RegExp): OverviewState {
   return state;
 }
 
-test('at 80×24 a crash loop and rollouts hide neither a deletion nor the live changes', () => {
-  const rollouts = [9, 8, 7].map((age) => eventAgo('rollout', `rollout ${age}`, age * 1_000));
-  const restarts = [6, 5, 4, 3, 2].map((age) => eventAgo('restart', 'm1 restarted', age * minuteMs, 1));
+test('at 80×24 the events stand below the verdict, take rows only from the changes, and are chosen by importance', () => {
+  const rollouts = [9, 8, 7, 6, 5, 4].map((age) => eventAgo('rollout', `rollout ${age}`, age * 1_000));
   const before = reduceAll(open(), logChanges('created', '/a', '/b', '/c'));
-  const state = reduceAll(before, judge(deletion(7, 50 * minuteMs), ...restarts, ...rollouts));
+  assert.match(readScreen(reduceAll(before, judge(deletion(7, 0)))), /rev 7 were deleted\n.*live\n.*\/c /u);
+  const state = reduceAll(before, judge(deletion(7, 50 * minuteMs), ...rollouts));
   assert.match(
     readScreen(state),
-    /the last hour\n.*m1 restarted\n.*\n.*rev 7 were deleted\n.*\/c .*\n.*\/b /u,
+    /rollout 4\n.*rollout 5\n.*rollout 6\n.*rollout 7\n.* 50m ▲ keys of rev 7/u,
   );
-  const listPlaces = (each: OverviewState) => arrange(each).map(({ id, top, rows }) => [id, top, rows]);
+  const listPlaces = (each: OverviewState) =>
+    arrange(each).flatMap(({ id, top, rows }) =>
+      id === 'past' || id === 'changes' ? [] : [[id, top, rows]],
+    );
   assert.deepEqual(listPlaces(state), listPlaces(before));
+  assert.deepEqual(
+    arrange(state)
+      .map(({ id }) => id)
+      .slice(0, 3),
+    ['findings', 'past', 'members'],
+  );
   select(state, /rollout 9/u);
 });
 
@@ -124,22 +133,38 @@ test('the events show while etcd is down, also at 80×24', () => {
 test('an estimated time is marked, and none is invented', () => {
   const at = (earliestMs?: number, latestMs?: number): string =>
     readScreen(reduceAll(open(), judge({ ...deletion(7, 0), time: { earliestMs, latestMs } })));
-  assert.ok(at(pastEndMs, pastEndMs).includes(` ${clockTime(pastEndMs)} ▲`));
-  assert.ok(at(pastEndMs - 8_000, pastEndMs).includes(`~${clockTime(pastEndMs - 4_000)} ▲`));
-  assert.ok(at(undefined, pastEndMs).includes(`<${clockTime(pastEndMs)} ▲`));
-  assert.match(at(pastEndMs - minuteMs, pastEndMs), /<\S+ ▲ .*deleted, not before \d/u);
-  assert.match(at(), /– ▲ .*deleted$/mu);
+  assert.ok(at(pastEndMs, pastEndMs).includes(` ${clockTime(pastEndMs)}  <1m ▲`));
+  assert.ok(at(pastEndMs - 8_000, pastEndMs).includes(`~${clockTime(pastEndMs - 4_000)}  <1m ▲`));
+  assert.match(at(pastEndMs - 30.5 * minuteMs, pastEndMs), /– <31m ▲ .*deleted$/mu);
+  assert.match(at(undefined, pastEndMs), /– +▲ .*deleted$/mu);
+  assert.match(at(), /– +▲ .*deleted$/mu);
 });
 
-test('the selection stays on an event whose time is corrected, and return shows its member', () => {
+test('the selection stays on an event whose time is corrected', () => {
   const selected = select(reduceAll(open(), judge(...killedLeader.events)), /m1 restarted/u);
   const later = [
     eventAgo('restart', 'm1 restarted', 31_500, 1),
     eventAgo('restart', 'm1 restarted again', 0, 1),
   ];
-  const state = reduceAll(selected, judge(...later));
-  assert.match(readSelected(state), /m1 restarted$/u);
-  assert.deepEqual(listIntents(state, 'return'), [
+  assert.match(readSelected(reduceAll(selected, judge(...later))), /m1 restarted$/u);
+});
+
+test('return unfolds the times and the parts of an outage, and a part leads to its member', () => {
+  const outage = {
+    ...eventAgo('outage', 'm1 was down for 30s', 60_000, 1),
+    endMs: pastEndMs - 30_000,
+    parts: killedLeader.events,
+  };
+  const press = (state: OverviewState): OverviewState =>
+    reduceAll(state, ...(overviewBindings.find(({ keys }) => keys.includes('return'))?.run(state) ?? []));
+  const folded = select(reduceAll(open(), judge(outage)), /was down/u);
+  assert.doesNotMatch(readScreen(folded), /restarted/u);
+  assert.match(
+    readScreen(press(folded)),
+    /down for 30s\n.*began at .*; ended at .*\n.*the leader\n.*m1 restarted/u,
+  );
+  assert.equal(readScreen(press(press(folded))), readScreen(folded));
+  assert.deepEqual(listIntents(select(press(folded), /m1 restarted/u), 'return'), [
     { type: 'select-member', id: memberId(1) },
     { type: 'focus', pane: 'members' },
   ]);

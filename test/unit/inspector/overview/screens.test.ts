@@ -231,7 +231,7 @@ describe('the overview', () => {
     withOverview(kubernetes, async (screen) => {
       await screen.press('down');
       assert.match(screen.frame, /⏎ what to do {2}l logs {2}d describe.*╯/u);
-      await screen.press('right', 'right', 'right', 'right', 'y');
+      await screen.press(...Array.from({ length: 6 }, () => 'right'), 'y');
       assert.match(screen.frame, /kind: Node/u);
       await screen.press('q', 'down', 'y');
       await screen.advance(200);

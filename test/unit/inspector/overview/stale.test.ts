@@ -28,8 +28,8 @@ test('the figures of a probe that hangs get their age without a key press, and l
     t.mock.method(client.maintenance, 'status', () => new Promise(() => {}));
     await screen.advance(12_000);
     assert.match(screen.lines[0] ?? '', /stale 12s: ○ /u);
-    assert.deepEqual(listStale(screen), ['Overview', 'Members', 'Space', 'Load', 'Busiest']);
-    assert.doesNotMatch(screen.frame.split('Changes')[0] ?? '', /●/u);
+    assert.deepEqual(listStale(screen), ['Overview', 'hour', 'Members', 'Space', 'Load', 'Busiest']);
+    assert.doesNotMatch(screen.frame.replace(/Changes.*/u, ''), /●/u);
     assert.deepEqual(await listStaleIn(screen, 'members'), ['Members']);
     assert.deepEqual(await listStaleIn(screen, 'triage'), ['Triage']);
   }));
@@ -40,7 +40,7 @@ test('the figures of a cut watch have their age, and the keys are counted again 
     const error = new EtcdError('unreachable', 'The stream broke.', 'reset');
     client.tell({ kind: 'interrupted', error, nextRevision: revision + 1 });
     assert.deepEqual(await listStaleIn(screen, 'keys'), ['Keys', 'Value']);
-    assert.deepEqual(await listStaleIn(screen, 'overview'), ['Keys', 'Busiest', 'Changes']);
+    assert.deepEqual(await listStaleIn(screen, 'overview'), ['Changes', 'Keys', 'Busiest']);
     client.store.write('b', undefined);
     client.tell({ kind: 'created', revision, endpoint: '' });
     client.tell({ kind: 'hole', fromRevision: revision + 1, toRevision: revision + 1 });

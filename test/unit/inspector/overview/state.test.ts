@@ -166,7 +166,8 @@ describe('the state of the overview', () => {
 
   test('keeps the selected change while others come, and is not touched by the renewal of a lease', () => {
     const write = createLog();
-    let state = press(reduceAll(resize(initialOverview, 80, 24), write('/config/first', 'on')), 'end');
+    let state = press(reduceAll(resize(initialOverview, 80, 24), write('/config/first', 'on')), 'right');
+    state = press(state, 'right');
     for (const name of [...names, ...names]) {
       state = reduceAll(state, write(`/config/${name}`, 'on'));
     }

@@ -12,7 +12,7 @@ import { readRunRecord } from '../../../../source/triage/collect/logs/run-record
 import { requestMetrics } from '../../../../source/triage/collect/requests.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { extendHistory } from '../../../../source/triage/evidence/cluster/history.js';
-import type { RecentPast } from '../../../../source/triage/result/recent/recent-past.js';
+import { listAllEvents, type RecentPast } from '../../../../source/triage/result/recent/recent-past.js';
 import { summarizePast } from '../../../../source/triage/result/recent/summarize-past.js';
 import { judgePast } from '../../../../source/triage/rules/recent/judge-past.js';
 import { orderEvents } from '../../../../source/triage/rules/recent/order-events.js';
@@ -45,7 +45,8 @@ import { test } from '../../../support/untimed-test.js';
 const ago = (seconds: number): number => probedAtMs - seconds * 1_000;
 const day = 86_400;
 const hex = (ordinal: number): string => memberId(ordinal).toString(16);
-const linesOf = (past: RecentPast, width?: number) => summarizePast(past, probedAtMs, width);
+const linesOf = (past: RecentPast, width = Infinity) =>
+  summarizePast(past, probedAtMs, { width, hint: 'ask' });
 const statesOf = (past: RecentPast, ordinal: number) =>
   past.members[ordinal - 1]?.periods.map(({ state }) => state);
 
@@ -108,7 +109,7 @@ test('a quiet cluster and a new cluster get no line, and nobody has restarted', 
   assert.deepEqual([statesOf(quiet, 1), statesOf(quiet, 2)], [['leader'], ['follower']]);
   const fresh = judgePast({ evidence: arrive([1, 2, 3].map((each) => running(each, 20, { term: 2 }))) });
   assert.deepEqual(
-    fresh.events.map(({ kind }) => kind),
+    listAllEvents(fresh.events).map(({ kind }) => kind),
     ['start', 'start', 'start', 'election'],
   );
   assert.deepEqual(linesOf(fresh), []);
@@ -173,33 +174,31 @@ test('the WAL names no winner of a past election, and its start is the start in 
     timeline,
   });
   assert.deepEqual(
-    past.events.filter(({ term }) => term).map((each) => each.memberId),
+    listAllEvents(past.events)
+      .filter(({ term }) => term)
+      .map((each) => each.memberId),
     [undefined, memberId(1)],
   );
   assert.deepEqual(linesOf(past), [
-    'the leader changed 2 times; m1 became the leader about 49s ago',
-    'm3 started 45s ago',
+    'a leader was elected for term 35 about 14m ago',
+    'm3 started 45s ago; m1 became the leader',
     'deployment shop/web deleted about 10s ago',
   ]);
 });
 
-test('three lines cover three kinds of event, and a narrow line keeps its time', () => {
-  const deletions = [40, 30, 20].map(
-    (age) => ({ kind: 'deletion', time: between(age), text: `/${age}/${'x'.repeat(90)} deleted` }) as const,
-  );
-  const timeline = timelineOf(
-    { kind: 'alarm', time: between(600), text: 'alarm NOSPACE raised by member m1' },
-    ...deletions,
-  );
-  const lines = linesOf(
-    judgePast({ evidence: arrive([running(1, day), running(2, day), running(3, 300)]), timeline }),
-    60,
-  );
-  assert.deepEqual(
-    lines.map((line) => line.slice(0, 4)),
-    ['alar', 'm3 s', '/20/'],
-  );
-  assert.match(lines[2] ?? '', /^.{51}… 20s ago$/u);
+test('a narrow line keeps its time', () => {
+  const timeline = timelineOf({ kind: 'deletion', time: between(20), text: `/${'x'.repeat(90)} deleted` });
+  const [line = ''] = linesOf(judgePast({ evidence: arrive([running(1, day)]), timeline }), 60);
+  assert.match(line, /^.{51}… 20s ago$/u);
+});
+
+test('a crash loop is one row', () => {
+  const timeline = timelineOf(...[400, 300, 200, 100].map((age) => startOf('m3', 3, age)));
+  const evidence = arrive([running(1, day), running(2, day), running(3, 100)]);
+  assert.deepEqual(linesOf(judgePast({ evidence, timeline })), [
+    'm3 started 6m40s ago',
+    'm3 restarted at least 3 times, last 100s ago',
+  ]);
 });
 
 test('the inspector keeps what it has seen of a leader that stops and returns', () => {
@@ -219,7 +218,7 @@ test('the inspector keeps what it has seen of a leader that stops and returns', 
     evidence,
   ].reduce<ReturnType<typeof addProbe> | undefined>(addProbe, undefined);
   const past = judgePast({ evidence, probed });
-  assert.deepEqual(linesOf(past), ['m2 became the leader about 31s ago', 'm1 restarted 10s ago']);
+  assert.deepEqual(linesOf(past), ['m1 was down for 20s, starting 30s ago; m2 became the leader']);
   assert.deepEqual(statesOf(past, 1), ['leader', 'down', 'follower']);
 });
 
@@ -322,12 +321,14 @@ test('events keep the order of the WAL, and only the start of a sole member boun
   };
   const sole = judge([running(1, 45)]);
   const three = judge([running(1, 45), running(2, day), running(3, day)]);
-  for (const { events } of [sole, three]) {
-    assert.deepEqual(
-      events.map(({ kind }) => kind.replace('restart', 'start')),
-      ['incident', 'start', 'election', 'incident'],
-    );
-  }
+  const listKinds = ({ events }: RecentPast) =>
+    listAllEvents(events).map(({ kind }) => kind.replace('restart', 'start'));
+  assert.deepEqual(listKinds(three), ['incident', 'start', 'election', 'incident']);
+  assert.deepEqual(
+    sole.events.map(({ text }) => text),
+    ['/a deleted', 'm1 started', '/b deleted'],
+    'a lone member’s election is no row',
+  );
   assert.deepEqual([sole.events[0]?.time, sole.marks[1]?.time], [between(600, 45), between(44, 0)]);
   assert.deepEqual(three.marks[0]?.time, between(600, 0));
   assert.match(formatBounds(between(11, 0), probedAtMs), /^~/u);
@@ -355,8 +356,10 @@ test('a first election with more revisions than entries is a restore', () => {
   const past = judgePast({ evidence: arrive(members) });
   assert.match(linesOf(past).join(), /from a restored snapshot about/u);
   assert.deepEqual(
-    past.events.map(({ kind }) => kind).filter((kind) => kind !== 'start'),
-    ['restore', 'election'],
+    listAllEvents(past.events)
+      .map(({ kind }) => kind)
+      .filter((kind) => kind !== 'start'),
+    ['election', 'restore'],
   );
 });
 
@@ -394,11 +397,12 @@ test('the journal says why the run ended, and who led before', async (t) => {
     { atMs: ago(45), lines: [...serving, elected(1, 2, 36)] },
   ]);
   assert.deepEqual(linesOf(past), [
-    'm1 restarted 45s ago (it was killed by SIGKILL)',
-    'the leader changed 2 times; m2 became the leader about 47s ago',
+    'm1 was down for 5s, starting 50s ago (it was killed by SIGKILL); m2 became the leader',
   ]);
   assert.deepEqual(
-    past.events.filter(({ term }) => term).map((each) => each.memberId),
+    listAllEvents(past.events)
+      .filter(({ term }) => term)
+      .map((each) => each.memberId),
     [memberId(1), memberId(2)],
   );
   assert.deepEqual(statesOf(past, 1), ['down', 'follower']);
@@ -426,7 +430,7 @@ test('while etcd is down, the journal says when and why it stopped', async (t) =
     [{ atMs: ago(50), lines: [...serving, killed] }],
     [1, 2, 3].map((each) => silentMember(each)),
   );
-  assert.deepEqual(linesOf(past), ['m1 stopped 50s ago (it was killed by SIGKILL)']);
+  assert.deepEqual(linesOf(past), ['m1 started 50s ago', 'm1 stopped 50s ago (it was killed by SIGKILL)']);
   assert.deepEqual([statesOf(past, 1), statesOf(past, 2)], [['down'], []]);
 });
 
@@ -461,7 +465,7 @@ test('a killed container has a cause only in the record of the runtime', async (
   assert.equal(await judge({ ExitCode: 255, Reason: 'Unknown' }), 'm1 restarted 45s ago');
   assert.match(
     await judge({ ExitCode: 137, Reason: 'Error' }),
-    /restarted 45s ago \(it was killed by SIGKILL\)$/u,
+    /down for 2s, starting 47s ago \(it was killed by SIGKILL\)$/u,
   );
   assert.match(await judge({ ExitCode: 137, Reason: 'OOMKilled' }), /lack of memory/u);
 });
@@ -470,5 +474,5 @@ test('a mirror pod says why the member of another master has ended', () => {
   const lastRun = { startMs: ago(day), endMs: ago(47), exitCode: 137, reason: 'OOMKilled' };
   const evidence = arrive([running(1, day), running(2, day), running(3, 45)]);
   const past = judgePast({ evidence, mirrorPods: [{ program: 'etcd', node: 'm3', lastRun }] });
-  assert.match(linesOf(past).join(), /^m3 restarted 45s ago .*lack of memory/u);
+  assert.match(linesOf(past).join(), /^m3 was down for 2s, .*lack of memory/u);
 });

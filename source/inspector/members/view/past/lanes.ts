@@ -5,12 +5,13 @@ import { listWindow } from '../../../../base/text/list-window.js';
 import { calendarDay, clockTime, dayMs, formatAge, secondMs } from '../../../../base/text/quantities.js';
 import type { Row, Span } from '../../../../base/text/row.js';
 import { joinSpans, rowWidth, span } from '../../../../base/text/rows.js';
-import type {
-  MemberPast,
-  MemberPeriod,
-  RecentEvent,
-  RecentPast,
-  Since,
+import {
+  listAllEvents,
+  type MemberPast,
+  type MemberPeriod,
+  type RecentEvent,
+  type RecentPast,
+  type Since,
 } from '../../../../triage/result/recent/recent-past.js';
 import type { PaneSize } from '../../../components/pane-model.js';
 import { columnWidth } from '../../../components/table.js';
@@ -51,7 +52,9 @@ export function laneRows(past: RecentPast, cursor: number, { columns, rows }: Pa
   const lanes = past.members.map((member) => ({ member, cells: listCells(member, past, scale) }));
   // The winner of an election has its sign. The others are on the axis.
   const axis = placeEvents(
-    past.events.filter(({ kind, memberId }) => kind === 'election' && !hasLane(past, memberId)),
+    listAllEvents(past.events).filter(
+      ({ kind, memberId }) => kind === 'election' && !hasLane(past, memberId),
+    ),
     scale,
   );
   const { top, end } = listWindow(0, cursor, lanes.length, rows - frameRows);
@@ -73,7 +76,7 @@ const hasLane = ({ members }: RecentPast, memberId: bigint | undefined): boolean
   memberId !== undefined && members.some(({ id }) => id === memberId);
 
 function listCells({ id, periods, starts }: MemberPast, past: RecentPast, scale: Scale): readonly Meaning[] {
-  const won = past.events.filter(
+  const won = listAllEvents(past.events).filter(
     ({ kind, memberId }) => kind === 'election' && id !== undefined && memberId === id,
   );
   const states = Array.from({ length: scale.cells }, (_, cell) => findState(periods, scale, cell));

@@ -13,11 +13,8 @@ import { createUndeleteIntent } from '../../../components/undelete-intent.js';
 import { isCutOff, type LatestChanges, type OverviewState } from '../../state.js';
 import { type Link, watchLink } from '../links.js';
 import type { Item, Statement, Tile } from '../tile.js';
-import { listEventItems } from './events.js';
 
 const keyPrefix = 'change ';
-/** The share of the rows that events leave to the changes. */
-const changesShare = 0.4;
 
 /** The items of the last frame, because reading and describing a change is costly. */
 const drawn = new WeakMap<
@@ -28,19 +25,12 @@ const drawn = new WeakMap<
 export const findHeldKey = ({ selected }: OverviewState): string | undefined =>
   selected?.tile === 'changes' || selected?.tile === 'findings' ? selected.key : undefined;
 
-/** Lists the most important events, the changes, and then the events without room. Each part has its newest first. */
+/** Lists the latest changes, the newest first. */
 export function changesTile(state: OverviewState, room: ScreenRoom): Tile {
-  const { changes, recent, kubernetes } = state;
+  const { changes, kubernetes } = state;
   const heldKey = findHeldKey(state);
   const held = heldKey?.startsWith(keyPrefix) ? Number(heldKey.slice(keyPrefix.length)) : undefined;
-  const eventRows = Math.min(recent?.events.length ?? 0, room.rows - Math.floor(room.rows * changesShare));
-  // The selected change has a row even in the smallest tile.
-  const changeRoom = { ...room, rows: Math.max(room.rows - eventRows, held === undefined ? 0 : 1) };
-  const listed = changes === undefined ? [] : listChanges(changes, held, changeRoom);
-  const { first = [], others = [] } = recent
-    ? listEventItems(recent, room.rows - listed.length, heldKey)
-    : {};
-  const items = [...first, ...listed, ...others];
+  const items = changes === undefined ? [] : listChanges(changes, held, room);
   const notes = [items.length > 1 && 'newest first', kubernetes.kind === 'judged' && 'leases are hidden'];
   return {
     name: 'Changes',
@@ -116,10 +106,7 @@ function describeStream(state: OverviewState, hasItems: boolean): Statement {
   const { changes, file } = state;
   if (isCutOff(state)) {
     const silence = `${nameStore(state.evidence)} does not respond`;
-    const text = hasItems
-      ? [silence, describeReach(state)].filter(Boolean).join('; ')
-      : `unknown: ${silence}`;
-    return { severity: 'unknown', text };
+    return { severity: 'unknown', text: hasItems ? silence : `unknown: ${silence}` };
   }
   if (changes?.isLive !== true) {
     const problem = changes?.problem;
@@ -133,20 +120,8 @@ function describeStream(state: OverviewState, hasItems: boolean): Statement {
   if (file !== undefined) {
     return { text: `${hasItems ? 'the last ones in' : 'none at the end of'} the file${scope}` };
   }
-  const reach = hasItems ? describeReach(state) : `none ${describeLogStart(changes) ?? 'lately'}`;
+  const reach = !hasItems && `none ${describeLogStart(changes) ?? 'lately'}`;
   return { severity: 'ok', text: [`live${scope}`, reach].filter(Boolean).join(', ') };
-}
-
-/** Says how far back the history was read for events. Metrics can show an earlier start of a member. */
-function describeReach({ recent, changes }: OverviewState): string | undefined {
-  const times = (recent?.sources ?? []).flatMap(({ kind, fromMs }) =>
-    kind === 'wal' || kind === 'history' ? (fromMs ?? []) : [],
-  );
-  if (recent === undefined || times.length === 0) {
-    return changes && describeLogStart(changes);
-  }
-  const fromMs = Math.min(...times);
-  return fromMs <= recent.fromMs ? 'the last hour' : `since ~${clockTime(fromMs)}`;
 }
 
 function describeLogStart({ log }: LatestChanges): string | undefined {

@@ -73,7 +73,7 @@ function collectFacts(
 }
 
 /** `deployment shop/web`. The namespace is left out if it is `known`. */
-function nameDeletion({ key, place }: Deletion, known?: string): string {
+export function nameKey({ key, place }: Pick<Deletion, 'key' | 'place'>, known?: string): string {
   if (place === undefined) {
     return formatKey(key);
   }
@@ -87,7 +87,7 @@ function formatIncident(incident: Incident, contents: readonly Deletion[], facts
   const { count = 0, kinds = [], namespace, prefix, isAtLeast } = facts;
   const amount = `${isAtLeast ? 'at least ' : ''}${formatCount(count, kinds.length > 0 ? 'object' : 'key')}`;
   const sorted = sortDeletions(contents);
-  const list = count === 0 ? '' : ` (${listSome(sorted, (each) => nameDeletion(each, namespace))})`;
+  const list = count === 0 ? '' : ` (${listSome(sorted, (each) => nameKey(each, namespace))})`;
   const name = formatKey(incident.name ?? '');
   const rest = `${count === 0 ? '' : ` with ${amount}${list}`}${isUnfinished ? '; the history does not show its end' : ''}`;
   switch (cause) {
@@ -105,7 +105,7 @@ function formatIncident(incident: Incident, contents: readonly Deletion[], facts
     return `${count === 0 ? 'keys' : amount} ${verb}${directory}; the WAL does not name older keys`;
   }
   if (count <= shownMax && !isAtLeast) {
-    return `${listSome(sorted, (each) => nameDeletion(each))} ${verb}`;
+    return `${listSome(sorted, (each) => nameKey(each))} ${verb}`;
   }
   const below = cause === 'series' && kinds.length > 0 ? '' : directory;
   const place = namespace === undefined ? below : ` in namespace ${namespace}`;

@@ -4,7 +4,7 @@
  */
 
 import type { ByteString } from '../../../../base/bytes/byte-string.js';
-import { findCommonPrefix, findTopDirectory } from '../key-commands.js';
+import { findCommonPrefix, findDirectory, findTopDirectory } from '../key-commands.js';
 import { isPause, type Pause } from '../runs.js';
 import type { TimelineClock } from '../timeline.js';
 import { findContainer } from './containers.js';
@@ -85,16 +85,16 @@ function splitStrays(incident: Incident): readonly Incident[] {
 
 const passShareMin = 0.75;
 
-const findDirectory = (key: ByteString): ByteString => key.slice(0, key.lastIndexOf('/') + 1);
-
 const churn = { incidents: 10, revisions: 500 } as const;
+
+export const isShortLived = ({ revision, writtenAt }: Deletion): boolean =>
+  writtenAt > 0 && revision - writtenAt <= churn.revisions;
 
 /** A queue writes and deletes keys in its directory all the time. Only its first incidents are kept. */
 function dropChurn(incidents: readonly Incident[]): readonly Incident[] {
-  const isShortLived = ({ place, revision, writtenAt }: Deletion): boolean =>
-    place === undefined && writtenAt > 0 && revision - writtenAt <= churn.revisions;
+  const isQueued = (deletion: Deletion): boolean => deletion.place === undefined && isShortLived(deletion);
   const byDirectory = Map.groupBy(
-    incidents.filter(({ cause, deletions }) => cause === 'series' && deletions.every(isShortLived)),
+    incidents.filter(({ cause, deletions }) => cause === 'series' && deletions.every(isQueued)),
     ({ deletions }) => findTopDirectory(deletions[0]?.key ?? ''),
   );
   const dropped = new Set(

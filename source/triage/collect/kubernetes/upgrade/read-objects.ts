@@ -1,8 +1,8 @@
 import { parseValidYaml } from '../../../../host/yaml/read-yaml.js';
 import { findYamlValue, itemsOf, textOf } from '../../../../host/yaml/yaml-value.js';
-import { type KubeMap, listAt, mapAt, textAt } from '../../../../kubernetes/codec/tree.js';
+import { readLastRun } from '../../../../kubernetes/codec/last-run.js';
+import { type KubeMap, listAt, textAt } from '../../../../kubernetes/codec/tree.js';
 import type { StoredObject } from '../../../../kubernetes/objects/object-source.js';
-import { numberAt } from '../../../../kubernetes/objects/tables/read-fields.js';
 import {
   type ClusterConfiguration,
   type ControlPlanePod,
@@ -22,16 +22,7 @@ export function readControlPlanePod(
   const program = upgradedPrograms.find((each) => namespace === 'kube-system' && name === `${each}-${node}`);
   const container = listAt(object, 'spec', 'containers').find((each) => textAt(each, 'name') === program);
   const version = program && parseImageVersion(program, textAt(container, 'image'));
-  const status = listAt(object, 'status', 'containerStatuses').find(
-    (each) => textAt(each, 'name') === program,
-  );
-  const ended = mapAt(status, 'lastState', 'terminated');
-  const lastRun = {
-    startMs: timeAt(ended, 'startedAt'),
-    endMs: timeAt(ended, 'finishedAt'),
-    exitCode: numberAt(ended, 'exitCode'),
-    reason: textAt(ended, 'reason'),
-  };
+  const lastRun = program && readLastRun(object, program);
   return (
     program &&
     version && {
@@ -40,7 +31,7 @@ export function readControlPlanePod(
       version,
       createdAtMs: timeAt(object, 'metadata', 'creationTimestamp'),
       isReady: readConditions(object).some(({ type, status }) => type === 'Ready' && status === 'True'),
-      ...(lastRun.startMs > 0 && { lastRun }),
+      ...(lastRun && { lastRun }),
     }
   );
 }
