@@ -44,7 +44,9 @@ function formatTime({ earliestMs = -Infinity, latestMs = Infinity }: TimeBounds,
 /** @param indent the cells before the sign of an unfolded part */
 export function eventRow(event: RecentEvent, nowMs: number, indent = 0): Row {
   const { kind, text, cause, result, mark } = event;
-  const { time, age } = formatTime(event.time, nowMs);
+  // An outage that was noticed late stands at the time when it was noticed.
+  const { earliestMs = event.endMs && (event.time.latestMs ?? 0) - secondMs, latestMs } = event.time;
+  const { time, age } = formatTime({ earliestMs, latestMs }, nowMs);
   const isWarning = warnings.includes(kind) && mark?.isCleared !== true;
   const tone = kind === 'routine' ? 'dim' : 'plain';
   return [

@@ -73,10 +73,10 @@ export class ScriptedMaster {
     this.history.put(`/registry/pods/kube-system/${name}-m1`, { apiVersion: 'v1', kind: 'Pod', ...pod });
   }
 
-  reportNode(status: string, sinceMs = this.history.nowMs, message = ''): this {
+  reportNode(status: string, sinceMs = this.history.nowMs, message = '', node = 'm1'): this {
     const conditions = [{ type: 'Ready', status, message, lastTransitionTime: stamp(sinceMs) }];
     const fields = { status: { conditions, nodeInfo: { bootID: this.#bootId } } };
-    return this.write('minions/m1', 'Node', 'kubelet', fields);
+    return this.write(`minions/${node}`, 'Node', 'kubelet', fields);
   }
 
   /**

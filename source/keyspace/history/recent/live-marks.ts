@@ -62,10 +62,14 @@ export class LiveMarks {
 
   /** @param events with their previous values, decrypted */
   note(events: readonly Event[], atMs: number): void {
-    this.#activity.note(events, atMs);
-    for (const { type, kv, prevKv } of events) {
-      const isDeletion = type === Event_EventType.DELETE;
-      if (kv !== undefined && this.#canMark(fromBytes(kv.key), isDeletion)) {
+    for (const event of events) {
+      const { type, kv, prevKv } = event;
+      if (kv === undefined) {
+        continue;
+      }
+      const [key, isDeletion] = [fromBytes(kv.key), type === Event_EventType.DELETE];
+      this.#activity.note(event, key, atMs);
+      if (this.#canMark(key, isDeletion)) {
         this.#add(isDeletion, kv, prevKv, atMs);
       }
     }

@@ -45,8 +45,11 @@ function leadToAge({ text, endMs, isRepeated }: RecentEvent): string {
 
 /** A narrow line keeps its age. */
 function formatEvent(event: RecentEvent, nowMs: number, width: number): string {
-  const { time, cause, result } = event;
-  const ago = formatAgo(time, nowMs);
+  const { time, endMs, cause, result } = event;
+  const isOpen = endMs !== undefined && time.earliestMs === undefined;
+  const ago = isOpen
+    ? `${formatAge(nowMs - (time.latestMs ?? endMs))} ago or earlier`
+    : formatAgo(time, nowMs);
   const rest = `${cause === undefined ? '' : ` (${cause})`}${result === undefined ? '' : `; ${result}`}`;
   return cutEnd(`${cutEnd(leadToAge(event), width - cellWidth(ago) - 1)} ${ago}${rest}`, width);
 }

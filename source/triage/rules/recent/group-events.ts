@@ -2,7 +2,8 @@
 
 import { type Group, listGroups, sumOf } from '../../../base/collections.js';
 import { formatList } from '../../../base/text/format-list.js';
-import { formatAge, minuteMs, secondMs } from '../../../base/text/quantities.js';
+import { listSome } from '../../../base/text/list-some.js';
+import { formatAge, formatCount, minuteMs, secondMs } from '../../../base/text/quantities.js';
 import { firstTerm, isStart, type RecentEvent } from '../../result/recent/recent-past.js';
 import { levels, noticeMaxMs, type Outage } from './outages.js';
 
@@ -39,9 +40,10 @@ const liesWithin = ({ time }: RecentEvent, { fromMs, toMs, isAtLeast }: Outage):
 const takes = (outage: Outage, { kind }: RecentEvent): boolean =>
   kind === 'alarm' ? outage.level === 'silence' : kind === 'election' && takesRaft(outage);
 
-/** Members that start together share a row. */
+/** Members that start together share a row, and so do nodes that fail together. */
 const isAlongside = (one: Outage, other: Outage): boolean =>
-  isStart(one.event) &&
+  (isStart(one.event) || one.level === 'node') &&
+  one.level === other.level &&
   one.event.kind === other.event.kind &&
   one.event.cause === other.event.cause &&
   one.host !== other.host &&
@@ -62,7 +64,7 @@ function gather(outages: readonly Outage[], events: readonly RecentEvent[]) {
   )) {
     const row = rows.find((each) => explains(each.outage, outage) || isAlongside(each.outage, outage));
     row?.parts.push(outage.event);
-    row?.hosts.add(outage.host ?? '');
+    row?.hosts.add((isAlongside(row.outage, outage) ? outage.host : row.outage.host) ?? '');
     if (row === undefined) {
       rows.push({ outage, parts: [], hosts: new Set([outage.host ?? '']) });
     }
@@ -80,7 +82,15 @@ function describeRow({ outage, parts, hosts }: Row, sort: Sort): Outage {
   if (parts.length === 0) {
     return outage;
   }
-  const isShared = isStart(event) && hosts.size > 1;
+  if (level === 'node' && hosts.size > 1) {
+    const text = `${formatCount(hosts.size, 'node')} became not ready (${listSome([...hosts].sort(), String)})`;
+    return {
+      ...outage,
+      topic: text,
+      event: { ...event, text, endMs: undefined, isSummary: true, parts: sort([event, ...parts]) },
+    };
+  }
+  const isShared = hosts.size > 1;
   const text = isShared ? `${formatList([...hosts].sort())} ${event.kind}ed` : event.text;
   const sorted = sort(level === 'moment' ? [event, ...parts] : parts);
   const alarm = sorted.find(({ kind, mark }) => kind === 'alarm' && mark?.isCleared !== true);
@@ -133,6 +143,7 @@ function foldRepeats(outages: Group<Outage>): readonly RecentEvent[] {
     const text = `${last.topic} at least ${loop.length} times${total}`;
     return {
       ...last.event,
+      time: { earliestMs: last.fromMs, latestMs: last.event.time.latestMs },
       text,
       result: undefined,
       endMs: undefined,

@@ -19,7 +19,7 @@ export interface Outage extends Span {
   readonly host: string | undefined;
   /** True if the whole cluster depends on what was down. */
   readonly isGlobal: boolean;
-  /** True if it was noticed late, at `fromMs`. */
+  /** True if it began at an unknown time before `fromMs`. */
   readonly isAtLeast?: boolean | undefined;
   /** The text without a duration, such as `m1 was down`. */
   readonly topic: string;
@@ -34,7 +34,7 @@ export const rebootCause = 'its host rebooted';
 export function createOutage(outage: Omit<Outage, 'event'>, event: Partial<RecentEvent> = {}): Outage {
   const { topic, fromMs, toMs, isAtLeast } = outage;
   const text = `${topic} for ${isAtLeast ? 'at least ' : ''}${formatAge(Math.max(secondMs, toMs - fromMs))}`;
-  const time = { earliestMs: fromMs - (isAtLeast ? noticeMaxMs : 0), latestMs: fromMs };
+  const time = { earliestMs: isAtLeast ? undefined : fromMs, latestMs: fromMs };
   return { ...outage, event: { kind: 'outage', text, time, endMs: toMs, ...event } };
 }
 
@@ -94,10 +94,15 @@ interface LeaseGap extends Span {
   readonly next: Tenure;
 }
 
+/** False if the history lacks so many revisions between two tenures that they could have all the missing renewals. */
+const isProvenGap = (ended: Tenure, next: Tenure): boolean =>
+  (next.unknownRevisions.first - ended.unknownRevisions.last) * programs['kube-apiserver'].renewalMs * 2 <
+  next.fromMs - ended.toMs;
+
 const listGaps = (own: readonly Tenure[]): readonly LeaseGap[] =>
   own.flatMap((next, index) => {
     const ended = own[index - 1];
-    return ended && next.fromMs > ended.toMs ? { ended, next, fromMs: ended.toMs, toMs: next.fromMs } : [];
+    return ended && isProvenGap(ended, next) ? { ended, next, fromMs: ended.toMs, toMs: next.fromMs } : [];
   });
 
 /** Returns undefined if nothing proves that the holder has ended. It may only have been unable to write. */
@@ -201,23 +206,29 @@ function describeSilence(writes: number): string {
 
 /** Lists the times without any of the regular renewals. A silence alone names nothing as down. */
 export function listSilences({ tenures }: Activity): readonly Outage[] {
-  let [fromMs, revision] = [0, 0];
+  let last: Tenure | undefined;
   return tenures
     .toSorted((one, other) => one.fromRevision - other.fromRevision)
     .flatMap((next) => {
-      const writes = next.fromRevision - revision - 1;
-      const topic = describeSilence(writes);
-      const silence = {
+      const ended = last;
+      last = next.toRevision > (last?.toRevision ?? 0) ? next : last;
+      const writes = next.fromRevision - (ended?.toRevision ?? Infinity) - 1;
+      if (
+        ended === undefined ||
+        writes < 0 ||
+        next.fromMs - ended.toMs < silenceMinMs ||
+        !isProvenGap(ended, next)
+      ) {
+        return [];
+      }
+      const span = { fromMs: ended.toMs, toMs: next.fromMs };
+      return createOutage({
+        ...span,
         level: 'silence',
         host: undefined,
         isGlobal: true,
-        topic,
-        fromMs,
-        toMs: next.fromMs,
-      } as const;
-      const isSilent = fromMs > 0 && writes >= 0 && next.fromMs - fromMs >= silenceMinMs;
-      [fromMs, revision] = [Math.max(fromMs, next.toMs), Math.max(revision, next.toRevision)];
-      return isSilent ? createOutage(silence) : [];
+        topic: describeSilence(writes),
+      });
     });
 }
 

@@ -143,12 +143,11 @@ function extendSilences(before: ProbedSightings | undefined, { members, probedAt
   const lasting = silences.filter(({ member, toMs }) => toMs === before?.probedAtMs && down.includes(member));
   return [
     ...silences.filter((silence) => !lasting.includes(silence)),
-    ...down.map((member) => ({
-      member,
-      witness: 'probe' as const,
-      fromMs: lasting.find((silence) => silence.member === member)?.fromMs ?? probedAtMs,
-      toMs: probedAtMs,
-    })),
+    ...down.map((member): Silence => {
+      const isLate = !before?.runs.some((run) => run.member === member);
+      const begun = lasting.find((silence) => silence.member === member);
+      return { member, witness: 'probe', fromMs: probedAtMs, isLate, ...begun, toMs: probedAtMs };
+    }),
   ];
 }
 

@@ -236,6 +236,20 @@ test('a silence that is over has its length apart from its age', () => {
   ]);
 });
 
+test('an outage in whose middle the inspector was opened has no beginning', () => {
+  const members = [running(1, day), running(2, day), running(3, 10)];
+  const evidence = arrive(members);
+  const probed = [
+    ...[40, 12].map((seconds) =>
+      arrive([...members.slice(0, 2), silentMember(3)], { probedAtMs: ago(seconds) }),
+    ),
+    evidence,
+  ].reduce<ReturnType<typeof addProbe> | undefined>(addProbe, undefined);
+  assert.deepEqual(linesOf(judgePast({ evidence, probed })), [
+    'm3 was down for at least 30s, starting 40s ago or earlier',
+  ]);
+});
+
 test('a member has stopped responding only if it was seen to respond', () => {
   const members = [1, 2, 3].map((each) => running(each, day));
   const evidence = arrive([...members.slice(0, 2), silentMember(3)]);

@@ -48,6 +48,22 @@ describe('an outage of Kubernetes', () => {
     assert.deepEqual(await listRows(startMaster().pause(20)), []);
   });
 
+  test('is not made of revisions that the WAL does not prove', async () => {
+    const master = startMaster().pause(92);
+    master.history.skip(50);
+    assert.deepEqual(await listRows(master), []);
+  });
+
+  test('of many nodes is one row', async () => {
+    const master = startMaster();
+    for (const node of ['w1', 'w2', 'w3', 'w4']) {
+      master.reportNode('Unknown', undefined, '', node).run(2);
+    }
+    assert.deepEqual(await listRows(master), [
+      '4 nodes became not ready (w1, w2, w3 and 1 more) | the kubelet did not report',
+    ]);
+  });
+
   test('keeps its cause after the next restart', async () => {
     const master = startMaster()
       .stopApiServer(28, { exitCode: 137, reason: 'OOMKilled' })
@@ -72,7 +88,7 @@ describe('an outage of Kubernetes', () => {
     const [node] = await listRows(master.run(60).cutPower(50));
     assert.equal(node, 'node m1 was not ready for 30s | container runtime is down');
     assert.deepEqual(await listRows(startMaster().reportNode('Unknown')), [
-      'node m1 became not ready | its kubelet did not report',
+      'node m1 became not ready | the kubelet did not report',
     ]);
   });
 
@@ -270,27 +286,67 @@ describe('a change', () => {
     );
     assert.match(events[2]?.text ?? '', /^50 keys deleted/u);
   });
+});
 
-  test('and an outage are the same events if a live watch brings them', async () => {
-    const master = withObjects();
+describe('a live watch', () => {
+  /** @param deliver returns the time at which the watch delivers a revision, or undefined if it skips it */
+  async function follow(
+    master: ScriptedMaster,
+    script: () => void,
+    deliver = (atMs: number): number | undefined => atMs,
+  ) {
     const [past, live] = [await master.read(), new LiveActivity(['/registry/'])];
-    master
-      .write(conf, 'ConfigMap', 'kubectl-edit', { data: { level: 'debug' } })
-      .run(10)
-      .stopApiServer(28);
-    const all = { key: Buffer.from([0]), rangeEnd: Buffer.from([0]), values: 'both' } as const;
-    const range = { fromRevision: past.toRevision + 1, toRevision: master.history.revision };
-    for (const { revision, changes } of (await master.history.changes({ ...all, ...range })).revisions) {
-      const events = changes.map(({ kv, previous }) => ({
-        type: Event_EventType.PUT,
-        kv,
-        prevKv: typeof previous === 'string' ? undefined : previous,
-      }));
-      live.note(events, master.history.times.get(revision) ?? 0);
+    script();
+    const all = {
+      key: Buffer.from([0]),
+      rangeEnd: Buffer.from([0]),
+      values: 'both',
+      toRevision: master.history.revision,
+    } as const;
+    for (let fromRevision: number | undefined = past.toRevision + 1; fromRevision !== undefined;) {
+      const { revisions, nextRevision } = await master.history.changes({ ...all, fromRevision });
+      for (const { kv, previous } of revisions.flatMap(({ changes }) => changes)) {
+        const atMs = deliver(master.history.times.get(kv.modRevision) ?? 0);
+        const event = {
+          type: Event_EventType.PUT,
+          kv,
+          prevKv: typeof previous === 'string' ? undefined : previous,
+        };
+        if (atMs !== undefined) {
+          live.note(event, String(kv.key), atMs);
+        }
+      }
+      fromRevision = nextRevision;
     }
     const timeline = { ...past, activity: live.update(past, master.history.nowMs).activity };
-    const { events } = judgePast({ evidence: clusterOf([running(1)]), timeline });
-    assert.deepEqual(events.map(tell), await listRows(master));
-    assert.equal(events.length, 2);
+    return judgePast({ evidence: clusterOf([running(1)]), timeline }).events.map(tell);
+  }
+
+  test('brings the same events as the history', async () => {
+    const master = startMaster()
+      .write('configmaps/a/b', 'ConfigMap', 'helm', { data: { level: 'info' } })
+      .run(10);
+    const edit = () =>
+      master.write('configmaps/a/b', 'ConfigMap', 'kubectl-edit', { data: { level: 'debug' } });
+    const rows = await follow(master, () => edit().run(10).stopApiServer(28));
+    assert.deepEqual([rows.length, rows], [2, await listRows(master)]);
+  });
+
+  test('invents no silence from a flood, from changes that come late, or from changes that it has lost', async () => {
+    const flooded = startMaster();
+    const flood = (): void => {
+      for (let pod = 0; pod < 6_000; pod += 1) {
+        flooded.history.put(`/registry/pods/a/${pod}`, '{}');
+        flooded.run(pod % 1_000 === 0 ? 10 : 0);
+      }
+    };
+    assert.deepEqual(await follow(flooded, flood), []);
+    for (const deliver of [
+      (atMs: number) => Math.max(atMs, ago(2_700)),
+      (atMs: number) => (atMs > ago(2_700) ? atMs : undefined),
+    ]) {
+      const master = startMaster();
+      assert.deepEqual(await follow(master, () => master.run(300), deliver), []);
+    }
   });
 });

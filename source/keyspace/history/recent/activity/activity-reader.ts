@@ -14,7 +14,7 @@ import { findWriterOfValues } from '../../../../kubernetes/codec/writer-scan.js'
 import { briefMessageAt, timeAt } from '../../../../kubernetes/tail/object-facts.js';
 import { expiringResources } from '../../timeline/incidents/read-deletions.js';
 import type { RegistryPlace } from '../../timeline/registry-places.js';
-import type { Activity, Edit, MirroredRun, NodeState, ObjectWrite, Tenure } from './activity.js';
+import type { Activity, Edit, MirroredRun, NodeState, NotedWrite, ObjectWrite, Tenure } from './activity.js';
 import { findEdit, findEviction, guessEdit, isController } from './edits.js';
 
 const leaseFields = selectFields(['metadata.labels', 'spec.holderIdentity', 'spec.renewTime']);
@@ -99,7 +99,7 @@ export class ActivityReader {
    * Notes a put for which `mayShowActivity` holds. The puts of one key must come in their order.
    * @param change with decrypted values
    */
-  note(write: ObjectWrite, { kv, previous }: Pick<LoggedChange, 'kv' | 'previous'>): void {
+  note(write: NotedWrite, { kv, previous }: Pick<LoggedChange, 'kv' | 'previous'>): void {
     const old = typeof previous === 'object' && previous.value.length > 0 ? previous : undefined;
     const { resource } = write.place;
     if (resource === 'leases') {
@@ -126,18 +126,26 @@ export class ActivityReader {
   }
 
   /** An API server keeps its Lease's holder when it restarts. The identity of a controller begins with its host: `m1_UUID`. */
-  #noteRenewal({ key, place, revision, time }: ObjectWrite, lease: KubeMap | undefined): void {
+  #noteRenewal(
+    { key, place, revision, floorMs = 0, unknownRevisions: unknown }: NotedWrite,
+    lease: KubeMap | undefined,
+  ): void {
     const [holder, renewedMs] = [textAt(lease, 'spec', 'holderIdentity'), timeAt(lease, 'spec', 'renewTime')];
     const program = findLeaseProgram(place);
     if (holder === '' || renewedMs === undefined || program === undefined) {
       return;
     }
     // A renewal gets its time before it is sent, and can then wait for etcd.
-    const atMs = Math.max(renewedMs, time.earliestMs ?? 0);
+    const atMs = Math.max(renewedMs, floorMs);
     const own = this.#tenures.get(key) ?? [];
     const last = own.at(-1);
     if (last?.holder === holder && atMs - last.toMs <= renewalPauseMs) {
-      own[own.length - 1] = { ...last, toMs: atMs, toRevision: revision };
+      own[own.length - 1] = {
+        ...last,
+        toMs: atMs,
+        toRevision: revision,
+        unknownRevisions: { ...last.unknownRevisions, last: unknown },
+      };
       return;
     }
     const host = textAt(lease, 'metadata', 'labels', 'kubernetes.io/hostname') || holder.replace(/_.*/su, '');
@@ -152,6 +160,7 @@ export class ActivityReader {
         toMs: atMs,
         fromRevision: revision,
         toRevision: revision,
+        unknownRevisions: { first: unknown, last: unknown },
       },
     ]);
     this.hasNews = true;
@@ -179,7 +188,7 @@ export class ActivityReader {
       return;
     }
     const [node, status] = [safeText(place.name), textAt(ready, 'status')];
-    const message = status === 'False' ? safeText(briefMessageAt(ready)) : 'its kubelet did not report';
+    const message = status === 'False' ? safeText(briefMessageAt(ready)) : 'the kubelet did not report';
     const state = {
       node,
       time,

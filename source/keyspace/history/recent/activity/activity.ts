@@ -13,6 +13,14 @@ export interface ObjectWrite {
   readonly time: TimeBounds;
 }
 
+/** A write with its place in the history. */
+export interface NotedWrite extends ObjectWrite {
+  /** The number of earlier revisions whose changes are unknown. */
+  readonly unknownRevisions: number;
+  /** The write is known to be no older than this. A watch can deliver its changes late, and has no such time. */
+  readonly floorMs?: number | undefined;
+}
+
 /** A change of a spec or of data, or an eviction, that no controller has made. It holds no value but a count. */
 export interface Edit extends ObjectWrite {
   /** Such as `scaled 2 → 0` or `changed (data.level)`. */
@@ -31,6 +39,8 @@ export interface Tenure extends RevisionRange {
   readonly host: string;
   readonly fromMs: number;
   readonly toMs: number;
+  /** The numbers of unknown revisions before the first and before the last renewal. */
+  readonly unknownRevisions: { readonly first: number; readonly last: number };
 }
 
 /** A node as it was first seen with this readiness and this boot. */

@@ -1,6 +1,7 @@
 import type { LoggedChange } from '../../../../../node-core/offline/history/log-history.js';
 import { type ByteString, fromBytes, prefixEnd } from '../../../../base/bytes/byte-string.js';
 import type { ChangeReader, KeySelection } from '../../timeline/change-reader.js';
+import { countRevisions } from '../../timeline/cluster-marks.js';
 import { findRegistryPlace } from '../../timeline/registry-places.js';
 import { boundRevisions } from '../../timeline/time-bounds.js';
 import type { Timeline } from '../../timeline/timeline.js';
@@ -28,7 +29,7 @@ function listSelections(root: ByteString): readonly KeySelection[] {
  * @throws EtcdError, NoLogError
  */
 export async function readActivity(timeline: Timeline, { reader, pace }: ActivityPorts): Promise<Activity> {
-  const { root, clock, endMs = 0 } = timeline;
+  const { root, clock, holes, endMs = 0 } = timeline;
   const activity = new ActivityReader(noActivity);
   const note = async (
     revision: number,
@@ -38,8 +39,10 @@ export async function readActivity(timeline: Timeline, { reader, pace }: Activit
     const place = isDeletion ? undefined : findRegistryPlace([root ?? ''], key);
     const kv = place && (await reader.decrypt(stored));
     if (place !== undefined && kv !== undefined && mayShowActivity(place, kv.value)) {
+      const time = boundRevisions(clock, revision);
+      const unknownRevisions = countRevisions(holes.filter(({ toRevision }) => toRevision < revision));
       activity.note(
-        { key, place, revision, time: boundRevisions(clock, revision) },
+        { key, place, revision, time, floorMs: time.earliestMs, unknownRevisions },
         { kv, previous: typeof previous === 'string' ? previous : await reader.decrypt(previous) },
       );
     }
