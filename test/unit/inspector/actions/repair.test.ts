@@ -22,6 +22,7 @@ import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { assertGolden, Screen } from '../../../support/inspector/harness.js';
+import { readBuffered } from '../../../support/read-buffered.js';
 import { hostOf } from '../../../support/triage/cluster-evidence.js';
 import { showHost } from '../app/sessions.js';
 import { createPlan } from './repair-plan.js';
@@ -214,7 +215,7 @@ test('an inspector that ends during a step waits for it, and tells the shell how
   endStep();
   await finishing;
   assert.deepEqual([started, readAudit().slice(0, 2)], [['Stop etcd'], ['confirmed', 'done']]);
-  assert.match(String(shell.read()), /after 1 of 2 steps.*To continue it:\s+etcdscope repair/su);
+  assert.match(String(readBuffered(shell)), /after 1 of 2 steps.*To continue it:\s+etcdscope repair/su);
 });
 
 for (const [columns, rows] of [
