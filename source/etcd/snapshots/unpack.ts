@@ -119,7 +119,7 @@ async function writeUnpacked(
       yield piece;
     }
   };
-  let checksum = 0;
+  let [checksum, isComplete] = [0, false];
   const write = async (pieces: AsyncIterable<Uint8Array>): Promise<void> => {
     // On a master, etcd may need the same disk or memory.
     let roomBytes = freeBytes / 2;
@@ -131,10 +131,16 @@ async function writeUnpacked(
       checksum = unpacker.readChecksum === undefined ? 0 : crc32(piece, checksum);
       await copy.append(piece);
     }
+    isComplete = true;
   };
   const packed = createReadStream(path, { start: unpacker.start });
   const unpacked = unpacker.createStream();
-  await pipeline(packed, countBytes, unpacked, write, { signal });
+  // The data of a zip archive ends before the file does. The pipeline then aborts, unless it has already read the rest.
+  await pipeline(packed, countBytes, unpacked, write, { signal }).catch((error: unknown) => {
+    if (!isComplete) {
+      throw error;
+    }
+  });
   if (checksum !== ((await unpacker.readChecksum?.(unpacked.bytesWritten ?? 0)) ?? 0)) {
     throw new ExpectedError('its checksum is wrong');
   }
