@@ -200,8 +200,13 @@ test('each example fits 80×24 with the command and the prompt, and its headline
     const lines = printLines(diagnosis);
     const { headline } = diagnosis;
     const [first = ''] = lines;
-    const waiting = diagnosis.findings.filter(({ awaitsOperator }) => awaitsOperator).length;
-    assert.ok(countRows(lines) <= (first.endsWith('healthy') ? 6 + waiting : 22), lines.join('\n'));
+    assert.ok(countRows(lines) <= 22, lines.join('\n'));
+    // A step that waits for the operator is printed in full, in addition to the six rows of a healthy cluster.
+    const idle = printLines({
+      ...diagnosis,
+      findings: diagnosis.findings.filter(({ awaitsOperator }) => !awaitsOperator),
+    });
+    assert.ok(!first.endsWith('healthy') || countRows(idle) <= 6, idle.join('\n'));
     assert.ok(
       headline === undefined
         ? /(?:healthy|partly checked)$/u.test(first)
