@@ -25,7 +25,7 @@ const names: readonly (readonly [line: string, fields: string])[] = [
   ['members', 'clusterId members[] members[]: id name peerUrls[] clientUrls[] isLearner'],
   [
     'triage --all',
-    'verdict etcdVerdict unknown[] ignored chain[] recent findings[] chain[]: link state detail recent: sources[] events[] recent.sources[]: kind from recent.events[]: kind text earliest latest memberId term findings[]: rule code severity subject title why evidence next commands[]',
+    'verdict etcdVerdict unknown[] ignored chain[] recent findings[] chain[]: link state detail recent: wal sources[] events[] recent.sources[]: kind from recent.events[]: kind text earliest latest memberId term findings[]: rule code severity subject title why evidence next commands[]',
   ],
   ['get --prefix /', 'kvs[] count revision kvs[]: key createRevision modRevision version value lease'],
   ['tree', 'entries[] complete entries[]: path kind keys'],

@@ -19,12 +19,12 @@ function select(placed: PlacedTile | undefined, item: Item | undefined): readonl
 const listByRow = (placed: PlacedTile): readonly Item[] =>
   listShown(placed).flatMap((item) => item.rows.map(() => item));
 
-/** Continues in the tile above or below. An infinite distance leads to the first or last tile. */
+/** Continues in the tile above or below. An infinite distance leads to the top or the bottom of the column. */
 export function moveVertically(state: OverviewState, by: number): readonly OverviewEvent[] {
   const tiles = arrange(state);
   const left = tiles.find(({ selected }) => selected !== undefined)?.left ?? 0;
   const stops = tiles
-    .filter((each) => !Number.isFinite(by) || contains(each, left, each.top))
+    .filter((each) => contains(each, left, each.top))
     .flatMap((placed) => placed.tile.items.map((item) => ({ placed, item })));
   const index = stops.findIndex(({ placed, item }) => item === placed.selected);
   const next = stops[Math.max(0, Math.min(stops.length - 1, index + by))];
