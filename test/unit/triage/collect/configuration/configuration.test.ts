@@ -19,7 +19,7 @@ import { test } from '../../../../support/untimed-test.js';
 
 const authority = await createAuthority();
 after(authority.remove);
-const hosts = ['localhost', '127.0.0.1', '192.0.2.1'];
+const hosts = ['localhost', '127.0.0.1', '198.51.100.1'];
 const pair = await authority.issue({ commonName: 'm1', hosts });
 const [client, peer] = await freePorts(2);
 
@@ -31,9 +31,9 @@ const wal = '/var/lib/etcd/member/wal/0000000000000000-0000000000000000.wal';
 const formatManifest = (...flags: readonly string[]): string =>
   kubeadmManifest([
     '--name=m1',
-    '--advertise-client-urls=https://192.0.2.1:2379',
-    '--initial-advertise-peer-urls=https://192.0.2.1:2380',
-    '--initial-cluster=m1=https://192.0.2.1:2380,m2=https://192.0.2.2:2380',
+    '--advertise-client-urls=https://198.51.100.1:2379',
+    '--initial-advertise-peer-urls=https://198.51.100.1:2380',
+    '--initial-cluster=m1=https://198.51.100.1:2380,m2=https://198.51.100.2:2380',
     `--listen-client-urls=https://127.0.0.1:${client}`,
     `--listen-peer-urls=https://127.0.0.1:${peer}`,
     ...flags,
@@ -84,11 +84,11 @@ test('a unit that has never run is told to change its listeners, and is not said
 
 test('a lost address is named in every file that has it, and not in comments or longer addresses', async (t) => {
   const host = await createMaster(t, {
-    [manifest]: formatManifest('--listen-metrics-urls=http://192.0.2.1:2381'),
-    '/etc/kubernetes/manifests/kube-apiserver.yaml': 'a: b\nc: --advertise-address=192.0.2.1\n',
-    '/etc/kubernetes/kubelet.conf': 'server: https://192.0.2.1:6443\r\n',
-    '/var/lib/kubelet/kubeadm-flags.env': 'ARGS="--node-ip=192.0.2.1"',
-    '/etc/hosts': '# 192.0.2.1 old\n192.0.2.11 m11\n192.0.2.1 m1\n',
+    [manifest]: formatManifest('--listen-metrics-urls=http://198.51.100.1:2381'),
+    '/etc/kubernetes/manifests/kube-apiserver.yaml': 'a: b\nc: --advertise-address=198.51.100.1\n',
+    '/etc/kubernetes/kubelet.conf': 'server: https://198.51.100.1:6443\r\n',
+    '/var/lib/kubelet/kubeadm-flags.env': 'ARGS="--node-ip=198.51.100.1"',
+    '/etc/hosts': '# 198.51.100.1 old\n198.51.100.11 m11\n198.51.100.1 m1\n',
   });
   const text = await findCause(host, 'address-missing');
   for (const place of [
@@ -106,7 +106,7 @@ test('a lost address is named in every file that has it, and not in comments or 
 });
 
 test("addresses are unchecked where the network may not be the host's", async (t) => {
-  const flags = { [manifest]: formatManifest('--listen-metrics-urls=http://192.0.2.1:2381') };
+  const flags = { [manifest]: formatManifest('--listen-metrics-urls=http://198.51.100.1:2381') };
   const [debugPod, rescueSystem] = [
     await createMaster(t, flags),
     await createMaster(t, { ...flags, '/etc/hostname': 'another-machine\n' }),
@@ -121,8 +121,8 @@ test("addresses are unchecked where the network may not be the host's", async (t
 });
 
 const refused: Readonly<Record<string, readonly [id: string, request: Partial<CertificateRequest>]>> = {
-  'another address': ['certificate-names', { hosts: ['192.0.2.99'] }],
-  'a name only as its common name': ['certificate-names', { commonName: '192.0.2.1', hosts: [] }],
+  'another address': ['certificate-names', { hosts: ['198.51.100.99'] }],
+  'a name only as its common name': ['certificate-names', { commonName: '198.51.100.1', hosts: [] }],
   'an end in the past': ['certificate-expired', { validFrom: new Date(0), validTo: new Date(86_400_000) }],
   'a start in the future': ['certificate-expired', { validFrom: new Date(Date.now() + 86_400_000) }],
   'no usage for clients': ['certificate-usage', { isForServersOnly: true }],
@@ -137,7 +137,7 @@ for (const [name, [id, request]] of Object.entries(refused)) {
       (await examine(host)).causes.map(({ path }) => path),
       [`${pki}/peer.crt`],
     );
-    await host.write({ [manifest]: formatManifest('--initial-cluster=m1=https://192.0.2.1:2380') });
+    await host.write({ [manifest]: formatManifest('--initial-cluster=m1=https://198.51.100.1:2380') });
     assert.deepEqual(listIds(await examine(host)), []);
   });
 }
