@@ -23,12 +23,14 @@ const lateLine =
 const silenceMinMs = 2_000;
 /** A probe that has failed is repeated every five seconds, and can take as long. */
 const probePauseMs = 15_000;
+/** etcd probes a healthy peer every 30 s, and may notice no other sign of a host that has vanished. */
+const noticeMs = 45_000;
 
 /** @param endMs the end of the run, or infinity */
 export function readSilences(entries: readonly Entry[], endMs: number): readonly LoggedSilence[] {
   const byPeer = Map.groupBy(entries.flatMap(parsePeerLine), ({ peerId }) => peerId);
   return [
-    ...[...byPeer.values()].flatMap((lines) => followPeer(lines, endMs)),
+    ...[...byPeer.values()].flatMap((lines) => followPeer(lines, entries[0]?.atMs ?? 0, endMs)),
     ...readStalls(entries),
   ].filter(({ fromMs, toMs }) => toMs - fromMs >= silenceMinMs);
 }
@@ -45,7 +47,11 @@ function parsePeerLine({ message, fields, atMs = 0 }: Entry) {
  * A host that has lost its power closes no stream, so etcd calls it inactive only when it is back. Until then, only
  * the probes fail. A peer that was added and has not yet been active may never have run.
  */
-function followPeer(lines: ReturnType<typeof parsePeerLine>, endMs: number): readonly LoggedSilence[] {
+function followPeer(
+  lines: ReturnType<typeof parsePeerLine>,
+  startMs: number,
+  endMs: number,
+): readonly LoggedSilence[] {
   const silences: LoggedSilence[] = [];
   let previous: (typeof lines)[number]['state'];
   for (const { state, peerId, atMs, isLate } of lines) {
@@ -54,7 +60,14 @@ function followPeer(lines: ReturnType<typeof parsePeerLine>, endMs: number): rea
       continue;
     }
     const isContinued = previous !== 'active' && atMs - (silences.at(-1)?.toMs ?? 0) <= probePauseMs;
-    const silence = (isContinued && silences.pop()) || { peerId, fromMs: atMs, toMs: atMs, isLate };
+    // The earlier lines of a long log are not read.
+    const lateMs = atMs - startMs <= probePauseMs ? Infinity : noticeMs;
+    const silence = (isContinued && silences.pop()) || {
+      peerId,
+      fromMs: atMs,
+      toMs: atMs,
+      lateMs: isLate ? lateMs : 0,
+    };
     const lastingMs = state === 'inactive' ? endMs : Math.max(silence.toMs, atMs);
     silences.push({ ...silence, toMs: state === 'active' ? atMs : lastingMs });
     previous = state;

@@ -46,8 +46,8 @@ export interface LoggedSilence {
   readonly fromMs: number;
   /** Infinity if it lasts. */
   readonly toMs: number;
-  /** True if it began before `fromMs`. Only a connection that is closed or refused shows at once. */
-  readonly isLate?: boolean;
+  /** It may have begun this long before `fromMs`. Only a connection that is closed or refused shows at once. */
+  readonly lateMs?: number;
 }
 
 export type RecordedEnd = EndReason | { readonly reason: 'fatal-error' };

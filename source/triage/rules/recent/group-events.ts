@@ -5,12 +5,17 @@ import { formatList } from '../../../base/text/format-list.js';
 import { listSome } from '../../../base/text/list-some.js';
 import { formatAge, formatCount, minuteMs, secondMs } from '../../../base/text/quantities.js';
 import { firstTerm, isStart, type RecentEvent } from '../../result/recent/recent-past.js';
-import { levels, noticeMaxMs, type Outage } from './outages.js';
+import { levels, type Outage } from './outages.js';
 
 /** Two sources date the same moment up to this far apart. */
 const slackMs = 10 * secondMs;
 /** A program that has failed with an outage is back within this time, unless it has a fault of its own. */
 const recoveryMs = 2 * minuteMs;
+
+const findEarliestMs = ({ fromMs, lateMs = 0 }: Outage): number => fromMs - Math.min(lateMs, recoveryMs);
+
+/** The members that end a lost quorum start one after the other, and then elect a leader. */
+const findLatestMs = ({ level, toMs }: Outage): number => toMs + (level === 'quorum' ? recoveryMs : 0);
 
 function explains(cause: Outage, effect: Outage): boolean {
   const isEarlier = levels.indexOf(cause.level) < levels.indexOf(effect.level);
@@ -18,12 +23,10 @@ function explains(cause: Outage, effect: Outage): boolean {
     return false;
   }
   if (effect.level === 'moment') {
-    // The members that end a lost quorum start one after the other.
-    const toMs = cause.toMs + (cause.level === 'quorum' ? recoveryMs : 0);
-    return takesRaft(cause) && effect.fromMs >= cause.fromMs && effect.toMs <= toMs;
+    return takesRaft(cause) && effect.fromMs >= cause.fromMs && effect.toMs <= findLatestMs(cause);
   }
   return (
-    effect.fromMs >= cause.fromMs - (cause.isAtLeast ? noticeMaxMs : 2 * slackMs) &&
+    effect.fromMs >= findEarliestMs(cause) - 2 * slackMs &&
     effect.fromMs <= cause.toMs + 2 * slackMs &&
     effect.toMs <= cause.toMs + recoveryMs
   );
@@ -32,9 +35,9 @@ function explains(cause: Outage, effect: Outage): boolean {
 /** The fault of a node or a controller has nothing to do with a start or an election of etcd. */
 const takesRaft = ({ level }: Outage): boolean => level !== 'node' && level !== 'controller';
 
-const liesWithin = ({ time }: RecentEvent, { fromMs, toMs, isAtLeast }: Outage): boolean =>
-  (time.earliestMs ?? 0) >= fromMs - (isAtLeast ? noticeMaxMs : slackMs) &&
-  (time.latestMs ?? Infinity) <= toMs + slackMs;
+const liesWithin = ({ time }: RecentEvent, outage: Outage): boolean =>
+  (time.earliestMs ?? 0) >= findEarliestMs(outage) - slackMs &&
+  (time.latestMs ?? Infinity) <= findLatestMs(outage) + slackMs;
 
 /** etcd refuses writes during an alarm. */
 const takes = (outage: Outage, { kind }: RecentEvent): boolean =>

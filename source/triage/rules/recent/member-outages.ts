@@ -6,7 +6,6 @@ import type { RecentEvent } from '../../result/recent/recent-past.js';
 import {
   createMoment,
   createOutage,
-  noticeMaxMs,
   type Outage,
   type Reboot,
   rebootCause,
@@ -36,7 +35,7 @@ const holdsStart = ({ fromMs, toMs }: Span, run: SeenRun): boolean =>
   run.hasStart && run.fromMs > fromMs - startupMs && run.fromMs < toMs + startupMs;
 
 /** The end of the run before a start, as far as a witness has seen it. */
-interface Ending extends Pick<Outage, 'fromMs' | 'isAtLeast'> {
+interface Ending extends Pick<Outage, 'fromMs' | 'lateMs'> {
   readonly time?: TimeBounds;
   readonly cause?: string | undefined;
 }
@@ -49,7 +48,7 @@ function findEnding({ runs, silences }: MemberSightings, run: SeenRun): Ending |
     return { fromMs: before.toMs, cause: before.cause };
   }
   const silence = silences.find((each) => holdsStart(each, run) && each.fromMs < run.fromMs);
-  return silence && { fromMs: Math.max(silence.fromMs, before?.toMs ?? 0), isAtLeast: silence.isLate };
+  return silence && { fromMs: Math.max(silence.fromMs, before?.toMs ?? 0), lateMs: silence.lateMs };
 }
 
 /** A host that loses its power logs no end, and its peers notice that late. The Lease of its API server has the time. */
@@ -66,8 +65,8 @@ function datePowerCut(
       fromMs < startMs &&
       startMs < toMs,
   );
-  const fits =
-    seen === undefined || (seen.isAtLeast === true && seen.fromMs - (server?.fromMs ?? 0) <= noticeMaxMs);
+  const { fromMs = 0, lateMs = 0 } = seen ?? {};
+  const fits = seen === undefined || (lateMs > 0 && (server?.event.time.latestMs ?? 0) >= fromMs - lateMs);
   return server !== undefined && fits ? { fromMs: server.fromMs, time: server.event.time } : seen;
 }
 
@@ -89,7 +88,7 @@ function listStarts(seen: MemberSightings, context: MemberContext): readonly Out
     const hasRebooted = run.hasRebooted === true || rebooted.includes(start);
     const witnessed = findEnding(seen, run);
     const ending = hasRebooted ? datePowerCut(witnessed, toMs, context) : witnessed;
-    const { fromMs = toMs, isAtLeast, time } = ending ?? {};
+    const { fromMs = toMs, lateMs, time } = ending ?? {};
     const kind = ending !== undefined || hasRebooted || hasRunBefore(seen, run) ? 'restart' : 'start';
     const facts = {
       memberId: findId(seen),
@@ -111,7 +110,7 @@ function listStarts(seen: MemberSightings, context: MemberContext): readonly Out
       fromMs,
       toMs,
     } as const;
-    return [createOutage({ ...outage, isAtLeast }, { ...facts, ...(time && { time }) }), moment];
+    return [createOutage({ ...outage, lateMs }, { ...facts, ...(time && { time }) }), moment];
   });
 }
 
@@ -154,7 +153,7 @@ function findStop(
 function listStops(seen: MemberSightings, { name, soleUntilMs, nowMs }: MemberContext): readonly Outage[] {
   const facts: Pick<RecentEvent, 'kind' | 'memberId'> = { kind: 'stop', memberId: findId(seen) };
   return seen.silences.flatMap((silence) => {
-    const { fromMs, toMs, isLate: isAtLeast } = silence;
+    const { fromMs, toMs, lateMs } = silence;
     if (toMs >= nowMs) {
       const stop = findStop(seen, silence, name);
       return stop === undefined ? [] : createMoment({ ...facts, ...stop }, name);
@@ -166,7 +165,7 @@ function listStops(seen: MemberSightings, { name, soleUntilMs, nowMs }: MemberCo
     return toMs - fromMs < secondMs
       ? createMoment({ ...facts, text: topic, time: at(fromMs) }, name)
       : createOutage(
-          { level: 'member', host: name, isGlobal: toMs < soleUntilMs, topic, fromMs, toMs, isAtLeast },
+          { level: 'member', host: name, isGlobal: toMs < soleUntilMs, topic, fromMs, toMs, lateMs },
           facts,
         );
   });

@@ -19,20 +19,18 @@ export interface Outage extends Span {
   readonly host: string | undefined;
   /** True if the whole cluster depends on what was down. */
   readonly isGlobal: boolean;
-  /** True if it began at an unknown time before `fromMs`. */
-  readonly isAtLeast?: boolean | undefined;
+  /** It may have begun this long before `fromMs`. */
+  readonly lateMs?: number | undefined;
   /** The text without a duration, such as `m1 was down`. */
   readonly topic: string;
   readonly event: RecentEvent;
 }
 
-/** etcd probes a peer every 30 s, and may notice no other sign of a host that has vanished. */
-export const noticeMaxMs = 40 * secondMs;
-
 export const rebootCause = 'its host rebooted';
 
 export function createOutage(outage: Omit<Outage, 'event'>, event: Partial<RecentEvent> = {}): Outage {
-  const { topic, fromMs, toMs, isAtLeast } = outage;
+  const { topic, fromMs, toMs, lateMs = 0 } = outage;
+  const isAtLeast = lateMs > 0;
   const text = `${topic} for ${isAtLeast ? 'at least ' : ''}${formatAge(Math.max(secondMs, toMs - fromMs))}`;
   const time = { earliestMs: isAtLeast ? undefined : fromMs, latestMs: fromMs };
   return { ...outage, event: { kind: 'outage', text, time, endMs: toMs, ...event } };
@@ -232,6 +230,9 @@ export function listSilences({ tenures }: Activity): readonly Outage[] {
     });
 }
 
+/** A leader steps down within its election timeout, and the last renewal of a Lease comes a little before an outage. */
+const stopSlackMs = 10 * secondMs;
+
 interface Voting {
   readonly voters: number;
   /** The last change of the member list. */
@@ -261,15 +262,14 @@ export function listQuorumOutages(
     const during = downs.filter((each) => each.fromMs < toMs && each.toMs > lostMs);
     const names = [...new Set(during.flatMap(({ host }) => host ?? []))].sort();
     const cause = `${formatList(names)} ${names.length === 1 ? 'was' : 'were'} down`;
+    const lateMs = Math.max(...during.map((each) => each.lateMs ?? 0));
     const stopMs = Math.max(
-      ...stopsMs.filter((atMs) => atMs > lostMs - noticeMaxMs && atMs < toMs - secondMs),
+      ...stopsMs.filter(
+        (atMs) =>
+          atMs > lostMs - lateMs - stopSlackMs && atMs < Math.min(toMs - secondMs, lostMs + stopSlackMs),
+      ),
     );
-    const isDated = stopMs > 0 && stopMs < lostMs + noticeMaxMs;
-    const span = {
-      fromMs: isDated ? stopMs : lostMs,
-      toMs,
-      isAtLeast: !isDated && during.some((each) => each.isAtLeast),
-    };
+    const span = stopMs > 0 ? { fromMs: stopMs, toMs } : { fromMs: lostMs, toMs, lateMs };
     return createOutage(
       { ...span, level: 'quorum', host: undefined, isGlobal: true, topic: 'no quorum' },
       { cause },

@@ -144,9 +144,9 @@ function extendSilences(before: ProbedSightings | undefined, { members, probedAt
   return [
     ...silences.filter((silence) => !lasting.includes(silence)),
     ...down.map((member): Silence => {
-      const isLate = !before?.runs.some((run) => run.member === member);
+      const lateMs = before?.runs.some((run) => run.member === member) ? 0 : Infinity;
       const begun = lasting.find((silence) => silence.member === member);
-      return { member, witness: 'probe', fromMs: probedAtMs, isLate, ...begun, toMs: probedAtMs };
+      return { member, witness: 'probe', fromMs: probedAtMs, lateMs, ...begun, toMs: probedAtMs };
     }),
   ];
 }

@@ -19,8 +19,8 @@ export interface Span {
 export interface Silence extends Span {
   readonly member: MemberKey;
   readonly witness: 'probe' | 'peer' | 'self';
-  /** True if it was noticed late. */
-  readonly isLate?: boolean | undefined;
+  /** It may have begun this long before `fromMs`. */
+  readonly lateMs?: number | undefined;
 }
 
 /** One process of a member, and the time during which it provably ran. */
@@ -122,7 +122,7 @@ export function joinSilences(probed: readonly Silence[], logged: readonly Silenc
       (each) => overlaps(each, silence) && probed.find((other) => overlaps(each, other)) === silence,
     );
     const first = earlier.find(({ fromMs }) => fromMs < silence.fromMs);
-    return first === undefined ? silence : { ...silence, fromMs: first.fromMs, isLate: first.isLate };
+    return first === undefined ? silence : { ...silence, fromMs: first.fromMs, lateMs: first.lateMs };
   });
   const others = logged.filter(
     (each) => each.toMs < Infinity && !probed.some((silence) => overlaps(each, silence)),

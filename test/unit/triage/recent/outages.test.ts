@@ -154,7 +154,7 @@ describe('the silence of a peer in this host’s log', () => {
   });
 
   test('has only a least duration if it was noticed late', () => {
-    const late = [silence(2, 201, 120), silence(3, 200, 131)].map((each) => ({ ...each, isLate: true }));
+    const late = [silence(2, 201, 120), silence(3, 200, 131)].map((each) => ({ ...each, lateMs: 45_000 }));
     assert.deepEqual(judge(late.slice(1), day, 132).events.map(tell), ['m3 was down for at least 68s']);
     assert.match(judge(late, 121, 132).events.map(tell).join(), /^no quorum for at least 68s/u);
   });
