@@ -175,7 +175,11 @@ function explainByRestart(
   const periodMs = figures.period === 'recent' ? Math.min(uptimeMs, recentMs + smoothingMs) : uptimeMs;
   const peerUptimeMs = findValue(to.metrics)?.uptimeMs ?? Infinity;
   const back = all.find((other) => other.from.member === to && other.to === from.member);
-  return peerUptimeMs < periodMs - startGapMinMs && (back?.figures.p99Ms ?? 0) <= limitMs
-    ? `${memberLabel(to)} started ${formatAge(peerUptimeMs)} ago, and has measured no slow round trip to ${from.name}`
+  // One or two slow samples are usual while a host starts, and would decide the p99 of so few.
+  const isFastBack =
+    back === undefined ||
+    (countAbove(back, limitMs) < slowMin && estimateMs(back.figures.histogram, 0.5) <= limitMs);
+  return peerUptimeMs < periodMs - startGapMinMs && isFastBack
+    ? `${memberLabel(to)} started ${formatAge(peerUptimeMs)} ago, and its own round trips to ${from.name} are fast`
     : undefined;
 }

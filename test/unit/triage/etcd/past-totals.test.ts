@@ -27,7 +27,7 @@ const find = (evidence: ClusterEvidence, code: string) =>
  * m1 leads.
  * @param slow the directions with slow round trips: `13` is from m1 to m3
  */
-function withSlowTrips(slow: readonly string[], uptimeMinutes = [14, 14, 14]): ClusterEvidence {
+function withSlowTrips(slow: readonly string[], uptimeMinutes = [14, 14, 14], strays = 0): ClusterEvidence {
   const members = ordinals.map((own, index) => {
     const trips = ordinals
       .filter((other) => other !== own)
@@ -35,7 +35,7 @@ function withSlowTrips(slow: readonly string[], uptimeMinutes = [14, 14, 14]): C
         memberId(other).toString(16),
         [
           [0.002, 47],
-          [3, slow.includes(`${own}${other}`) ? 8 : 0],
+          [3, slow.includes(`${own}${other}`) ? 8 : strays],
         ],
       ]);
     return withMetrics(own, {
@@ -72,6 +72,7 @@ test('slow round trips since the start are a remark with their period only if re
 
 test('a peer’s later start explains slow round trips, unless the peer has measured them too', () => {
   assert.equal(judgeNetwork(withSlowTrips(['13', '23'], [14, 14, 4])), 'ok');
+  assert.equal(judgeNetwork(withSlowTrips(['13', '23'], [14, 14, 4], 2)), 'ok', 'two slow samples of m3');
   assert.equal(judgeNetwork(withSlowTrips(['13', '31'], [14, 14, 4])), 'warning');
   assert.equal(judgeNetwork(withSlowTrips(['13', '23'], [14, 14, 14])), 'warning');
   const memberReads = [{ id: memberId(3), result: observed({}), latenciesMs: [330, 324, 326] }];
