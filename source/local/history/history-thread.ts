@@ -78,10 +78,17 @@ export class HistoryThread {
   readonly #respond: (call: ProgramCall, signal: AbortSignal) => Promise<unknown>;
   #lastId = 0;
 
-  /** @param isBackground true for a limited read that nobody waits for. The built program runs it in a child process */
-  constructor(respond: (call: ProgramCall, signal: AbortSignal) => Promise<unknown>, isBackground = false) {
+  /** The built program runs a limited read in the background in a child process, at a low priority unless it is awaited. */
+  constructor(
+    respond: (call: ProgramCall, signal: AbortSignal) => Promise<unknown>,
+    {
+      isBackground = false,
+      isAwaited,
+    }: { readonly isBackground?: boolean; readonly isAwaited?: boolean | undefined } = {},
+  ) {
     const isBuilt = typeof __ETCDSCOPE_HISTORY_WORKER__ === 'string';
-    this.#worker = isBackground && isBuilt ? startHistoryProcess() : (takeSpare() ?? startWorker());
+    this.#worker =
+      isBackground && isBuilt ? startHistoryProcess(isAwaited !== true) : (takeSpare() ?? startWorker());
     this.#respond = respond;
     this.#worker
       .on('message', (message: FromThread) => this.#receive(message))
@@ -181,12 +188,12 @@ interface HistoryWorker extends EventEmitter {
  * Runs the program of the history's thread in a child process, which ends when this process does. After a thread has
  * ended, the C library keeps 20 to 50 MB of its memory. A process also has a low priority for V8's compilers.
  */
-function startHistoryProcess(): HistoryWorker {
+function startHistoryProcess(isLowPriority: boolean): HistoryWorker {
   const child = spawn(process.execPath, [...findOwnProgram(), readerArgument], {
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     serialization: 'advanced',
   });
-  if (child.pid !== undefined) {
+  if (child.pid !== undefined && isLowPriority) {
     lowerPriority(child.pid);
   }
   child.unref();

@@ -16,6 +16,7 @@ const manyKeys = 100_000;
 interface HistoryOptions {
   readonly onBackupFault?: (backup: BackupFault) => void;
   readonly isBackground?: boolean;
+  readonly isAwaited?: boolean | undefined;
 }
 
 /** A history whose work is done on a thread, so that no key press waits for it. */
@@ -68,10 +69,7 @@ export class ThreadedHistory implements OpenedHistory {
       throw createClosedError();
     }
     if (this.#thread?.hasEnded !== false) {
-      this.#thread = new HistoryThread(
-        (asked, signal) => this.#respond(asked, signal),
-        this.#options.isBackground,
-      );
+      this.#thread = new HistoryThread((asked, signal) => this.#respond(asked, signal), this.#options);
       this.#earlySources = this.#findSources(this.#thread.signal);
       // The thread may end before it asks.
       this.#earlySources.catch(() => undefined);

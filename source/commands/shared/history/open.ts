@@ -17,6 +17,8 @@ export interface HistoryRequest extends Pick<Invocation, 'flags' | 'io'> {
   readonly skipsBackups?: boolean;
   /** Reads only this many bytes at the end of the WAL. */
   readonly bytesMax?: number | undefined;
+  /** True if a command waits for that limited read. */
+  readonly isAwaited?: boolean | undefined;
 }
 
 export interface HistoryAttempt {
@@ -30,7 +32,7 @@ export interface HistoryAttempt {
 export function openHistory(
   place: LogPlace,
   storedClient: EtcdClient,
-  { flags, io, choosesBase, skipsBackups = false, bytesMax }: HistoryRequest,
+  { flags, io, choosesBase, skipsBackups = false, bytesMax, isAwaited }: HistoryRequest,
   onWarning: (sentence: string) => void,
 ): HistoryAttempt {
   const fetcher = fetcherOf({ flags, io });
@@ -45,7 +47,11 @@ export function openHistory(
       const found = { ...(await findSources(place, storedClient, flags, ports)), bytesMax };
       return backups.fetch(skipsBackups ? { ...found, backups: undefined } : found, signal);
     },
-    { onBackupFault: (backup) => backups.reportFault(backup), isBackground: Number.isFinite(bytesMax) },
+    {
+      onBackupFault: (backup) => backups.reportFault(backup),
+      isBackground: Number.isFinite(bytesMax),
+      isAwaited,
+    },
   );
   const close = (): Promise<void> => {
     io.signal.removeEventListener('abort', close);

@@ -50,8 +50,8 @@ export function createHistoryOpener(place: LogPlace, invocation: HistoryRequest)
   const onWarning: OpenHistory['onWarning'] = (next) => {
     listener = next;
   };
-  const fork: OpenHistory['fork'] = (bytesMax) =>
-    createHistoryOpener(place, { ...invocation, skipsBackups: true, bytesMax });
+  const fork: OpenHistory['fork'] = (bytesMax, isAwaited) =>
+    createHistoryOpener(place, { ...invocation, skipsBackups: true, bytesMax, isAwaited });
   const serveStopped: OpenHistory['serveStopped'] = async (dataDirectory, signal) => {
     const { serveStoppedMember } = await import('./stopped-member.js');
     return serveStoppedMember(dataDirectory, { ...invocation, signal }, (served) =>

@@ -31,8 +31,9 @@ export interface OpenHistory {
    * Returns an opener for a read that nobody has asked for. Its history has its own thread, and no backups, which may
    * have to be downloaded or unpacked. The caller closes it.
    * @param bytesMax reads only this many bytes at the end of the WAL
+   * @param isAwaited true to read at a normal priority, because a busy host would starve the read
    */
-  readonly fork?: (bytesMax?: number) => OpenHistory;
+  readonly fork?: (bytesMax?: number, isAwaited?: boolean) => OpenHistory;
   /** The WAL can only be read next to a database. Rejects with a sentence if that would cost this host much. */
   readonly serveStopped?: (dataDirectory: string, signal: AbortSignal) => Promise<StoppedMember>;
   /** Closes the history with its connection. A later call opens another. */

@@ -35,7 +35,7 @@ export interface RecentPorts extends ReplayPorts {
   readonly openKeyring: OpenKeyring | undefined;
   /** The `--etcd-prefix` of this host's API server. */
   readonly registryRoot: string | undefined;
-  /** True to replay no watch. Without a WAL, the source then has no revision. */
+  /** True for a command that waits for the WAL, and replays no watch. Without a WAL, the source has no revision. */
   readonly isWalOnly?: boolean;
   /** Replaces the usual limit of the bytes that are read at the end of the WAL. */
   readonly walBytesMax?: number | undefined;
@@ -74,7 +74,7 @@ export class RecentSource implements ChangeSource {
   private constructor(newest: number, ports: RecentPorts) {
     this.newest = newest;
     this.ports = ports;
-    this.#opener = ports.openHistory?.fork?.(ports.walBytesMax ?? unaskedWalBytes);
+    this.#opener = ports.openHistory?.fork?.(ports.walBytesMax ?? unaskedWalBytes, ports.isWalOnly);
   }
 
   /** Runs `work` on the history up to a revision, and then ends the thread of the WAL. */

@@ -60,6 +60,17 @@ function decode(kv: KeyValue | undefined, selection?: FieldSelection): KubeMap |
   return value?.kind === 'object' ? value.tree : undefined;
 }
 
+function judgeUpdate(write: ObjectWrite, old: KeyValue | undefined, kv: KeyValue): Edit | undefined {
+  if (isController(findWriterOfValues(old?.value, kv.value))) {
+    return undefined;
+  }
+  const [before, after] = [decode(old), decode(kv)];
+  return after && (before ? findEdit(write, before, after) : guessEdit(write, after));
+}
+
+/** After this many edits of an object in a row, only one in this many is decoded. Its row merely counts them. */
+const streakMin = 50;
+
 /** An API server renews its Lease every 10 s. */
 const renewalPauseMs = 12_000;
 
@@ -71,6 +82,7 @@ export class ActivityReader {
   readonly #tenures: Map<ByteString, Tenure[]>;
   readonly #nodeStates: Map<string, NodeState[]>;
   readonly #mirroredRuns: MirroredRun[];
+  readonly #streaks = new Map<ByteString, number>();
   /** True if `take` has more to tell than a later renewal of a Lease. */
   hasNews = false;
 
@@ -84,6 +96,9 @@ export class ActivityReader {
   /** Returns all that was noted, except the edits that are older than an hour. */
   take(nowMs: number): Activity {
     this.hasNews = false;
+    if (this.#streaks.size > editsMax) {
+      this.#streaks.clear();
+    }
     this.#edits = this.#edits
       .filter(({ time }) => (time.latestMs ?? nowMs) >= nowMs - hourMs)
       .slice(-editsMax);
@@ -106,15 +121,26 @@ export class ActivityReader {
       this.#noteRenewal(write, decode(kv, leaseFields));
     } else if (resource === 'pods') {
       this.#notePod(write, old, kv);
-    } else if (previous !== 'absent' && !isController(findWriterOfValues(old?.value, kv.value))) {
-      const [before, after] = [decode(old), decode(kv)];
-      this.#addEdit(after && (before ? findEdit(write, before, after) : guessEdit(write, after)));
+    } else if (previous !== 'absent') {
+      this.#noteUpdate(write, old, kv);
     }
     if (resource === 'nodes') {
       // Only the previous value shows that the first write of the history follows a reboot.
       for (const each of this.#nodeStates.has(safeText(write.place.name)) ? [kv] : [old, kv]) {
         this.#noteNode(write, decode(each, nodeFields));
       }
+    }
+  }
+
+  #noteUpdate(write: ObjectWrite, old: KeyValue | undefined, kv: KeyValue): void {
+    const streak = this.#streaks.get(write.key) ?? 0;
+    const isCounted = streak >= streakMin && streak % streakMin !== 0;
+    const edit = isCounted ? { ...write, action: 'changed', writer: undefined } : judgeUpdate(write, old, kv);
+    this.#addEdit(edit);
+    if (edit === undefined) {
+      this.#streaks.delete(write.key);
+    } else {
+      this.#streaks.set(write.key, streak + 1);
     }
   }
 
