@@ -269,8 +269,9 @@ const faults: Readonly<Record<string, readonly [answer: RequestListener, message
   'has no metrics': [(_, response) => response.writeHead(404).end('no'), /responds with HTTP status 404$/u],
   'sends without end': [
     (_, response) => {
-      const more = (): void => {
-        if (!response.destroyed) {
+      // The write fails before the response counts as destroyed.
+      const more = (error?: Error | null): void => {
+        if (!error) {
           response.write('x'.repeat(1_000_000), more);
         }
       };
