@@ -35,6 +35,7 @@ const rareFields: ReadonlySet<string> = new Set([
   'Report file: start.ending',
   // These need a supervisor, and the WAL of a master.
   'triage: recent.events[].cause',
+  'triage: recent.events[].end',
   'triage: recent.events[].revision',
   // Only the files of the machine's own member have a remedy. The recorded outages check these fields.
   ...[
