@@ -106,7 +106,7 @@ export class ScriptedMaster {
   }
 
   async read() {
-    const timeline = await readScripted(this.history);
+    const timeline = await readScripted(this.history, { kind: 'time', atMs: this.history.nowMs - 3_600_000 });
     const ports = { reader: new ChangeReader(this.history, {}), pace: async () => undefined };
     return { ...timeline, activity: await readActivity(timeline, ports) };
   }

@@ -288,6 +288,15 @@ describe('a change', () => {
   });
 });
 
+test('a queue that has run for longer than the hour is routine from its next round on', async () => {
+  const master = new ScriptedMaster(ago(4_200));
+  for (let job = 0; job < 700; job += 1) {
+    master.history.put(`/jobs/queue/${job}`, 'mail');
+    master.run(6).history.delete(`/jobs/queue/${job}`);
+  }
+  assert.deepEqual(await listRows(master), ['keys below /jobs/queue/ come and go, as in a queue']);
+});
+
 describe('a live watch', () => {
   /** @param deliver returns the time at which the watch delivers a revision, or undefined if it skips it */
   async function follow(

@@ -85,12 +85,12 @@ function splitStrays(incident: Incident): readonly Incident[] {
 
 const passShareMin = 0.75;
 
-const churn = { incidents: 10, revisions: 500 } as const;
+const churn = { incidents: 10, revisions: 500, last: 5 } as const;
 
 export const isShortLived = ({ revision, writtenAt }: Deletion): boolean =>
   writtenAt > 0 && revision - writtenAt <= churn.revisions;
 
-/** A queue writes and deletes keys in its directory all the time. Only its first incidents are kept. */
+/** A queue writes and deletes keys in its directory all the time. Only its first and its last incidents are kept. */
 function dropChurn(incidents: readonly Incident[]): readonly Incident[] {
   const isQueued = (deletion: Deletion): boolean => deletion.place === undefined && isShortLived(deletion);
   const byDirectory = Map.groupBy(
@@ -101,7 +101,8 @@ function dropChurn(incidents: readonly Incident[]): readonly Incident[] {
     [...byDirectory.values()].flatMap((own) =>
       own.filter(({ fromRevision }, index) => {
         const earlier = own[index - churn.incidents];
-        return earlier !== undefined && fromRevision - earlier.fromRevision <= churn.revisions;
+        const isLast = index >= own.length - churn.last;
+        return !isLast && earlier !== undefined && fromRevision - earlier.fromRevision <= churn.revisions;
       }),
     ),
   );
