@@ -35,7 +35,7 @@ export function readSilences(entries: readonly Entry[], endMs: number): readonly
   ].filter(({ fromMs, toMs }) => toMs - fromMs >= silenceMinMs);
 }
 
-function parsePeerLine({ message, fields, atMs = 0 }: Entry) {
+export function parsePeerLine({ message, fields, atMs = 0 }: Entry) {
   const [state, pattern] = peerLines.find(([, each]) => each.test(message)) ?? [];
   const peerId =
     pattern && parseHexId(pattern.exec(message)?.[1] ?? fields?.['peer-id'] ?? fields?.['remote-peer-id']);

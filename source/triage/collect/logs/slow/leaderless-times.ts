@@ -1,6 +1,6 @@
-import { parseHexId } from '../../../../../node-core/shared/hex-id.js';
 import type { Entry } from '../../../../host/logs/entry.js';
 import type { LeaderlessTime } from '../../../evidence/logs/evidence.js';
+import { parsePeerLine } from '../logged-silences.js';
 import { readLeaderLines } from '../run-record.js';
 
 /** An election takes a second or two, also if a slow disk has caused it. */
@@ -19,10 +19,12 @@ export function listLeaderlessTimes(entries: readonly Entry[], nowMs: number): r
   if (first === undefined) {
     return [];
   }
-  const losses = entries.flatMap(parseLoss);
+  const losses = entries.flatMap(parsePeerLine).filter(({ state }) => state === 'inactive');
   const afterLeaders = leaders.flatMap(({ id, toMs: fromMs }, index) => {
     const toMs = leaders[index + 1]?.fromMs ?? nowMs;
-    const hasLeaderFailed = losses.some((loss) => loss.id === id && Math.abs(loss.atMs - fromMs) <= noticeMs);
+    const hasLeaderFailed = losses.some(
+      (loss) => loss.peerId === id && Math.abs(loss.atMs - fromMs) <= noticeMs,
+    );
     return fromMs < nowMs && (hasLeaderFailed || toMs - fromMs >= outageMinMs) ? { fromMs, toMs } : [];
   });
   // The log may begin in the middle of a term, or of an outage: Raft logs "elected leader" only if it had none.
@@ -34,12 +36,4 @@ export function listLeaderlessTimes(entries: readonly Entry[], nowMs: number): r
       ? [{ fromMs: hasLostFirst ? lostMs : startMs, toMs: first.fromMs }]
       : [];
   return [...atStart, ...afterLeaders];
-}
-
-/** The id is in the message in capnslog's format, and in a field in zap's format. */
-function parseLoss({ message, fields, atMs }: Entry) {
-  const match = /^peer (?:([\da-f]+) )?became inactive/u.exec(message);
-  return match === null || atMs === undefined
-    ? []
-    : { id: parseHexId(match[1] ?? String(fields?.['peer-id'])), atMs };
 }
