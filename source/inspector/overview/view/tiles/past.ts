@@ -34,13 +34,11 @@ export function pastTile(state: OverviewState, room: ScreenRoom): Tile {
   const items = rows
     .sort((one, other) => Number(chosen.has(other.event)) - Number(chosen.has(one.event)))
     .flatMap((row) => row.items);
-  const summary = describeReach(recent);
-  const none = summary.severity === undefined ? 'no outage, no deletion and no edit' : 'no event is known';
   return {
     ...tile,
-    summary,
+    summary: describeReach(recent),
     note: events.some(isEstimate) ? '~ estimated' : undefined,
-    items: items.length > 0 ? items : [textItem(none, tile.link, room)],
+    items: items.length > 0 ? items : [textItem('no event is known', tile.link, room)],
   };
 }
 
