@@ -50,13 +50,13 @@ export async function printDiagnosis(
   const first = isText ? past?.peek() : await past?.finish();
   const listLines = (recent: RecentView, rows: number) =>
     listPast(recent, commandFlags, { columns: io.stdout.columns, rows });
-  const pastRows =
-    first === undefined || first.wal === 'late' ? pastLinesMax : listLines(first, pastLinesMax).length;
+  const countPastRows = (recent: RecentView): number =>
+    recent.wal === 'late' ? pastLinesMax : listLines(recent, pastLinesMax).length;
   const cost = kubernetes && describeCost(kubernetes, isAll);
   const view = {
     ...given,
     cost,
-    pastRows: first ? pastRows : 0,
+    pastRows: first === undefined ? 0 : countPastRows(first),
     durationMs: performance.now() - currentRun().startMs,
   };
   const remedy = advice && adviceJson(advice, commandFlags);

@@ -157,7 +157,7 @@ function foldRepeats(outages: Group<Outage>): readonly RecentEvent[] {
   });
 }
 
-/** @param changes the changes of the leader that the metrics prove, apart from those of the outages */
+/** @param changes the changes of the leader that the metrics prove, without the elections that belong to an outage */
 function foldElections(events: readonly RecentEvent[], changes: number): readonly RecentEvent[] {
   const parts = events.filter(
     ({ kind, term, isMinor }) => kind === 'election' && term !== firstTerm && !isMinor,

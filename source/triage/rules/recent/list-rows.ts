@@ -45,11 +45,11 @@ function findSoleUntilMs({ memberCount, events }: RowFacts): number {
   return memberCount - added.length === 1 ? Math.min(...added.map(({ time }) => time.earliestMs ?? 0)) : 0;
 }
 
-function listOutages(facts: RowFacts): readonly Outage[] {
+function listOutages(facts: RowFacts, soleUntilMs: number): readonly Outage[] {
   const { timeline, members, nameOf, voters, events, nowMs } = facts;
   const activity = timeline?.activity ?? noActivity;
   const programs = listProgramOutages(activity);
-  const context = { soleUntilMs: findSoleUntilMs(facts), nowMs, reboots: listReboots(activity), programs };
+  const context = { soleUntilMs, nowMs, reboots: listReboots(activity), programs };
   const ofMembers = members.flatMap((seen) =>
     listMemberOutages(seen, { ...context, name: nameOf(seen.member) }),
   );
@@ -86,9 +86,10 @@ export function listRows(facts: RowFacts): readonly RecentEvent[] {
   // Without a clock, a deletion may be recent. Every leader was elected at some time, so an election needs proof.
   const isRecent = ({ kind, time, endMs: untilMs }: RecentEvent): boolean =>
     (kind === 'election' ? (time.earliestMs ?? 0) : (untilMs ?? time.latestMs ?? endMs)) >= endMs - recentMs;
+  const soleUntilMs = findSoleUntilMs(facts);
   const isOfLoneMember = ({ kind, time }: RecentEvent): boolean =>
-    kind === 'election' && (time.latestMs ?? endMs) < findSoleUntilMs(facts);
-  const outages = listOutages(facts);
+    kind === 'election' && (time.latestMs ?? endMs) < soleUntilMs;
+  const outages = listOutages(facts, soleUntilMs);
   const order = {
     marks: timeline?.marks ?? [],
     memberCount,

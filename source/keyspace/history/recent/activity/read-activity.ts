@@ -52,8 +52,13 @@ export async function readActivity(timeline: Timeline, { reader, pace }: Activit
       isPreviousOptional: true,
     })) {
       // An API server writes one key in a revision. Other writers restore or import objects.
-      for (const { revision, changes } of revisions.filter((each) => each.changes.length === 1)) {
-        await Promise.all(changes.map((change) => note(revision, change)));
+      for (const {
+        revision,
+        changes: [change, other],
+      } of revisions) {
+        if (change !== undefined && other === undefined) {
+          await note(revision, change);
+        }
       }
       await pace(revisions.length);
     }
