@@ -131,8 +131,13 @@ export type Intent =
   /** Copy a text to the clipboard, through the terminal. */
   | { readonly type: 'copy'; readonly text: string }
   | { readonly type: 'watch-prefix'; readonly prefix: Uint8Array }
-  /** Follow the pods of a namespace, or of all, by workload, in Watch. */
-  | { readonly type: 'tail-pods'; readonly namespace?: string }
+  /** Open the pod tail on these namespaces, or on all if there is none. `filter` has the syntax of `/`. */
+  | {
+      readonly type: 'tail-pods';
+      readonly namespaces: readonly string[];
+      readonly filter?: string;
+      readonly onlyUnhealthy?: boolean;
+    }
   /** The user may now read keys that were refused before. */
   | { readonly type: 'access-regained' }
   /** Start the change log at a past revision. Changes up to `newest` are read again. */

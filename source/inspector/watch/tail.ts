@@ -221,9 +221,10 @@ function widenTail(state: TailState): TailState {
 export function reduceTail(state: TailState, event: TailEvent, room: TailRoom): TailStep {
   switch (event.type) {
     case 'tail-pods': {
-      const { namespace } = event;
+      const { filter = '' } = event;
+      const [namespace] = event.namespaces;
       const picture = namespace === state.namespace ? state.picture : undefined;
-      return showTail({ ...initialTail, namespace, picture }, [{ type: 'focus', pane: 'watch' }]);
+      return showTail({ ...initialTail, namespace, filter, picture }, [{ type: 'focus', pane: 'watch' }]);
     }
     case 'tail-toggled':
       return state.isShown ? hideTail(state) : showTail(state);

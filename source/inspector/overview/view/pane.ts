@@ -34,7 +34,7 @@ export const overviewBindings: readonly Binding<OverviewState, OverviewEvent>[] 
     description: 'tail the changes of all pods, by workload',
     hint: ({ kubernetes: { kind } }) => (kind === 'judged' || kind === 'reading' ? 'tail pods' : undefined),
     isOffered: ({ kubernetes }) => hasPodsTile(kubernetes),
-    run: () => [{ type: 'link-followed', intents: [{ type: 'tail-pods' }] }],
+    run: () => [{ type: 'link-followed', intents: [{ type: 'tail-pods', namespaces: [] }] }],
   },
   {
     keys: ['b'],

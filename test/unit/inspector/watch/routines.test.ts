@@ -95,7 +95,7 @@ function createCluster() {
       return items.flatMap((item) => item.rows.map(rowText)).join('\n');
     },
     tail(): string {
-      send({ type: 'tail-pods' });
+      send({ type: 'tail-pods', namespaces: [] });
       settle();
       return watch();
     },

@@ -224,7 +224,13 @@ export const argumentCommands: readonly Command[] = [
     description: 'follow the pods of a namespace, or of all, by workload',
     needs: 'registry',
     run: (_, namespace) => [
-      { to: 'watch', event: { type: 'tail-pods', ...(namespace === '' ? {} : { namespace }) } },
+      {
+        to: 'ui',
+        event: {
+          type: 'intents-sent',
+          intents: [{ type: 'tail-pods', namespaces: namespace === '' ? [] : [namespace] }],
+        },
+      },
     ],
   },
   {

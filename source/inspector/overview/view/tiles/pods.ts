@@ -77,7 +77,7 @@ const linkToObjects = (
 
 const linkToTail = (namespace?: string): Link => ({
   hint: 'their pods',
-  intents: [{ type: 'tail-pods', ...(namespace === undefined ? {} : { namespace }) }],
+  intents: [{ type: 'tail-pods', namespaces: namespace === undefined ? [] : [namespace] }],
 });
 
 /** The kinds share the first `rows`, so that many nodes do not crowd out the pods. A workload that has its pods comes last. */
