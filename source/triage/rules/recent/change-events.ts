@@ -99,11 +99,14 @@ function describeRepeats(changes: Group<Change>): RecentEvent {
 
 /** One command writes its objects without a pause. */
 const commandPauseMs = secondMs;
+/** A row for two objects would save one row, and hide what has changed in both. */
+const commandObjectsMin = 3;
 
 function describeCommand(changes: Group<Change>): readonly RecentEvent[] {
   const names = [...new Set(changes.map(({ name }) => name))];
   const text = `${formatCount(names.length, 'object')} changed${formatWriter(changes[0].writer)} (${listSome(names, String)})`;
-  return names.length < 2 ? listEvents(changes) : [summarize(listEvents(changes), { kind: 'change', text })];
+  const events = listEvents(changes);
+  return names.length < commandObjectsMin ? events : [summarize(events, { kind: 'change', text })];
 }
 
 function listChanges({ marks, activity }: RecentTimeline): readonly RecentEvent[] {

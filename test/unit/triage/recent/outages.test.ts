@@ -251,8 +251,21 @@ describe('a change', () => {
     assert.deepEqual(await listRows(master), ['configmap shop/conf changed, by kubectl-edit']);
   });
 
+  test('of two objects keeps both rows, although no pause between them is proven', async () => {
+    const master = withObjects()
+      .write(conf, 'ConfigMap', 'kubectl-apply', { data: { level: 'debug' } })
+      .write(cart, 'Deployment', 'kubectl-apply', { spec: { replicas: 3 } });
+    assert.deepEqual(await listRows(master), [
+      'configmap shop/conf changed (data.level), by kubectl-apply',
+      'deployment shop/cart scaled 2 → 3, by kubectl-apply',
+    ]);
+  });
+
   test('of many objects by one command is one row, and so is a drain', async () => {
     const master = withObjects()
+      .write('configmaps/shop/flags', 'ConfigMap', 'kubectl-create', { data: { beta: 'off' } })
+      .run(20)
+      .write('configmaps/shop/flags', 'ConfigMap', 'kubectl-apply', { data: { beta: 'on' } })
       .write(conf, 'ConfigMap', 'kubectl-apply', { data: { level: 'debug' } })
       .write(cart, 'Deployment', 'kubectl-apply', { spec: { replicas: 3 } })
       .run(20)
@@ -265,7 +278,7 @@ describe('a change', () => {
       master.write(`pods/shop/${name}`, 'Pod', 'kubelet', {}).run(6);
     }
     const rows = await listRows(master);
-    assert.match(rows[0] ?? '', /^2 objects changed, by kubectl-apply \(configmap shop\/conf, deployment/u);
+    assert.match(rows[0] ?? '', /^3 objects changed, by kubectl-apply \(configmap shop\/flags, configmap/u);
     assert.equal(rows.at(-1), 'node m1 drained: 3 pods evicted');
   });
 
