@@ -47,7 +47,7 @@ export function eventRow(event: RecentEvent, nowMs: number, indent = 0): Row {
   // An outage that was noticed late stands at the time when it was noticed.
   const { earliestMs = event.endMs && (event.time.latestMs ?? 0) - secondMs, latestMs } = event.time;
   const { time, age } = formatTime({ earliestMs, latestMs }, nowMs);
-  const isWarning = warnings.includes(kind) && mark?.isCleared !== true;
+  const isWarning = warnings.includes(kind) && !mark?.isCleared && !mark?.isBrief;
   const tone = kind === 'routine' ? 'dim' : 'plain';
   return [
     span(`${fitRight(time, timeWidth)} ${fitRight(age, ageWidth)} ${' '.repeat(indent)}`, 'dim'),

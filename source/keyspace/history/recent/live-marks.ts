@@ -3,7 +3,7 @@
 import type { LoggedChange } from '../../../../node-core/offline/history/log-history.js';
 import { type Event, Event_EventType, type KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes, isInRange, toBytes } from '../../../base/bytes/byte-string.js';
-import { hourMs } from '../../../base/text/quantities.js';
+import { hourMs, secondMs } from '../../../base/text/quantities.js';
 import { isCreation } from '../is-creation.js';
 import type { RevisionSample } from '../revision-clock.js';
 import { ChangeReader } from '../timeline/change-reader.js';
@@ -35,6 +35,8 @@ interface NotedRevision extends RevisionSample {
 const changesMax = 5_000;
 const valueBytesMax = 4_000_000;
 const revisionLimit = 1_000;
+/** The revisions without a mark are dated to this precision, which gives the age of a deleted key. */
+const floorPeriodMs = 10 * secondMs;
 
 /** Only the keys of these resources are parsed for each put, because parsing is slow in a flood. */
 const markedPuts =
@@ -48,6 +50,7 @@ export class LiveMarks {
   #history: DeletionHistory = { deletions: [], writes: [], unnamed: [] };
   #rollouts: readonly TimelineMark[] = [];
   #samples: readonly RevisionSample[] = [];
+  #floors: readonly RevisionSample[] = [];
   #lastTexts = '';
 
   constructor(ports: LivePorts) {
@@ -62,6 +65,10 @@ export class LiveMarks {
 
   /** @param events with their previous values, decrypted */
   note(events: readonly Event[], atMs: number): void {
+    const revision = events[0]?.kv?.modRevision;
+    if (revision !== undefined && atMs - (this.#floors.at(-1)?.atMs ?? 0) >= floorPeriodMs) {
+      this.#floors = [...this.#floors.slice(-hourMs / floorPeriodMs), { revision: revision - 1, atMs }];
+    }
     for (const event of events) {
       const { type, kv, prevKv } = event;
       if (kv === undefined) {
@@ -146,7 +153,7 @@ export class LiveMarks {
     const clock: TimelineClock = {
       ...past.clock,
       samples,
-      floors: [],
+      floors: this.#floors,
       ceilings: [],
       jumps: [],
       source: 'objects',

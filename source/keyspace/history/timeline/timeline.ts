@@ -84,6 +84,8 @@ export interface TimelineMark extends UntimedMark {
   readonly isCleared?: boolean;
   /** True for an incident that a short list leaves out. */
   readonly isMinor?: boolean;
+  /** True for the deletion of one key that provably existed for only a few minutes, such as a job of a queue. */
+  readonly isBrief?: boolean;
   readonly incident?: Incident;
 }
 

@@ -146,7 +146,7 @@ const roundFactorMax = 10;
 /** Lists the rounds of each queue, which deletes again and again what was only just written to its directory. */
 function listQueues(marks: readonly TimelineMark[]) {
   const candidates = marks.filter(
-    ({ incident }) => incident?.deletions[0] && incident.deletions.every(isShortLived),
+    ({ incident, isBrief }) => isBrief || (incident?.deletions[0] && incident.deletions.every(isShortLived)),
   );
   const byDirectory = Map.groupBy(candidates, ({ incident }) =>
     findDirectory(incident?.deletions[0]?.key ?? ''),

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { Event_EventType } from '../../../../proto/generated/mvccpb.js';
+import { rowText } from '../../../../source/base/text/rows.js';
+import { eventRow } from '../../../../source/inspector/components/event-row.js';
 import { LiveActivity } from '../../../../source/keyspace/history/recent/activity/live-activity.js';
+import { LiveMarks } from '../../../../source/keyspace/history/recent/live-marks.js';
 import { readSilences } from '../../../../source/triage/collect/logs/logged-silences.js';
 import type { LoggedSilence } from '../../../../source/triage/evidence/logs/runs.js';
 import { listAllEvents, type RecentEvent } from '../../../../source/triage/result/recent/recent-past.js';
@@ -308,6 +311,51 @@ test('a queue that has run for longer than the hour is routine from its next rou
     master.run(6).history.delete(`/jobs/queue/${job}`);
   }
   assert.deepEqual(await listRows(master), ['keys below /jobs/queue/ come and go, as in a queue']);
+});
+
+describe('the deletion of one key', () => {
+  const draw = (events: readonly RecentEvent[]) =>
+    events.map((event) => /[▲•].*/u.exec(rowText(eventRow(event, probedAtMs)))?.[0]);
+
+  test('is no warning in the first round of a queue, but it is for an older key that was just written', async () => {
+    const master = startMaster();
+    master.history.put('/config/leader', 'a');
+    master.run(600).history.put('/jobs/queue/1', 'mail');
+    master.run(20).history.delete('/jobs/queue/1');
+    master.run(20).history.put('/config/leader', 'b');
+    master.run(20).history.delete('/config/leader');
+    assert.deepEqual(draw((await arrive(master)).events), [
+      '• /jobs/queue/1 deleted',
+      '▲ /config/leader deleted',
+    ]);
+  });
+
+  test('is judged alike in a live watch', async () => {
+    const past = await startMaster().read();
+    const live = new LiveMarks({ roots: [], readLive: async () => [], readStored: async () => undefined });
+    const first = past.toRevision + 1;
+    const note = (seconds: number, name: string, revision: number, createRevision = revision) => {
+      const kv = { key: Buffer.from(name), value: Buffer.from('v'), lease: 0n, version: 1, createRevision };
+      const event =
+        revision === createRevision
+          ? { type: Event_EventType.PUT, kv: { ...kv, modRevision: revision } }
+          : {
+              type: Event_EventType.DELETE,
+              kv: { ...kv, modRevision: revision, createRevision: 0, version: 0 },
+              prevKv: { ...kv, modRevision: createRevision },
+            };
+      live.note([event], ago(seconds));
+    };
+    note(900, '/config/leader', first);
+    note(60, '/jobs/queue/1', first + 1);
+    note(40, '/jobs/queue/1', first + 2, first + 1);
+    note(20, '/config/leader', first + 3, first);
+    const timeline = await live.update(past, probedAtMs);
+    assert.deepEqual(draw(judgePast({ evidence: clusterOf([running(1)]), timeline }).events), [
+      '• /jobs/queue/1 deleted',
+      '▲ /config/leader deleted',
+    ]);
+  });
 });
 
 describe('a live watch', () => {

@@ -1,6 +1,6 @@
 import type { ByteString } from '../../../../base/bytes/byte-string.js';
 import { listSome } from '../../../../base/text/list-some.js';
-import { formatCount } from '../../../../base/text/quantities.js';
+import { formatCount, minuteMs } from '../../../../base/text/quantities.js';
 import { findCommonPrefix, formatKey, suggestDiff } from '../key-commands.js';
 import { boundRevisions } from '../time-bounds.js';
 import type { IncidentMark, MarkFacts, Timeline } from '../timeline.js';
@@ -33,9 +33,20 @@ export function markIncidents(incidents: readonly Incident[], view: IncidentsVie
           ? suggestDiff(prefix, true, incident)
           : ['undelete', `--incident=${fromRevision}`, '--dry-run'],
       isMinor: !selected.has(incident),
+      isBrief: isBrief(incident, view),
       incident,
     };
   });
+}
+
+const briefMs = 5 * minuteMs;
+
+function isBrief({ deletions: [only, other], unnamedPrefix }: Incident, { clock }: IncidentsView): boolean {
+  if (!only?.createdAt || other !== undefined || unnamedPrefix !== undefined) {
+    return false;
+  }
+  const { earliestMs, latestMs } = boundRevisions(clock, only.createdAt, only.revision);
+  return earliestMs !== undefined && latestMs !== undefined && latestMs - earliestMs <= briefMs;
 }
 
 /** Leaves out the container itself, and the routine deletions that followed single deletions. */

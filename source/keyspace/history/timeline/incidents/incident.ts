@@ -11,6 +11,8 @@ export interface Deletion {
   readonly fromRevision: number;
   /** The creation of an object, or the last write of another key. 0 if it is unknown. */
   readonly writtenAt: number;
+  /** The creation of a key outside a registry. Undefined or 0 if it is unknown. */
+  readonly createdAt?: number | undefined;
   /** True if nobody misses the key, such as a pod of a Deployment or a released lock. */
   readonly isRoutine: boolean;
   readonly isLeaseEnd: boolean;

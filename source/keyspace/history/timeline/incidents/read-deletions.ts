@@ -69,7 +69,8 @@ export class DeletionReader {
     const deletion = { key, place, revision, fromRevision: revision, isLeaseEnd, ...rest };
     if (place === undefined) {
       const isRoutine = isLeaseEnd || (previous?.lease ?? 0n) !== 0n;
-      this.#deletions.push({ ...deletion, writtenAt: previous?.modRevision ?? 0, isRoutine });
+      const [writtenAt, createdAt] = [previous?.modRevision ?? 0, previous?.createRevision];
+      this.#deletions.push({ ...deletion, writtenAt, createdAt, isRoutine });
     } else if (!expiringResources.includes(place.resource)) {
       const isRoutine = hasGeneratedName(place) || isRoutineObject(key, place, undefined);
       const object = { ...deletion, place, writtenAt: previous?.createRevision ?? 0, isRoutine };
