@@ -1,7 +1,7 @@
 import { filterInSteps, finishSteps, type Steps } from '../../base/steps.js';
 import { rowText } from '../../base/text/rows.js';
 import { createRowTest } from '../objects/list-filter.js';
-import { createCells } from './pod-columns.js';
+import { createCells, joinCellWords } from './pod-rows.js';
 import { type PodView, tallyPods } from './pod-view.js';
 import { drawName, listNews, type TailMoment } from './workload-lines.js';
 import { identifyPod, type WorkloadView } from './workload-view.js';
@@ -22,15 +22,7 @@ function readPodWords(view: WorkloadView, pod: PodView, { nowMs, logLines }: Tai
   const cells = finishSteps(createCells(view, [pod], trouble, nowMs));
   return [
     ...[facts.name, facts.node, facts.status, trouble?.cause, nameStage(pod)],
-    ...[
-      rowText(cells.status),
-      cells.restarts.text,
-      cells.crash,
-      cells.since,
-      cells.cause.text,
-      cells.message,
-    ],
-    ...cells.times,
+    joinCellWords(cells),
     logLines.get(identifyPod(facts)),
   ].join(' ');
 }

@@ -21,7 +21,7 @@ import {
   measure,
   measureColumns,
   planColumns,
-} from './pod-columns.js';
+} from './pod-rows.js';
 import { recentMs } from './pod-trouble.js';
 import type { PodView } from './pod-view.js';
 import { identifyPod, isQuiet, type WorkloadView, workloadStates } from './workload-view.js';
@@ -224,7 +224,7 @@ export const listNews = (view: WorkloadView, nowMs: number, hasCreator = true): 
 const barWidth = 10;
 
 /** A long name loses its kind first, and then its middle, so that the progress stays in the column STATUS. */
-function drawNameAndProgress(view: WorkloadView, { name }: Columns): Row {
+function drawNameAndProgress(view: WorkloadView, { widths: [name = 0] }: Columns): Row {
   const progress = span(describeProgress(view), isActive(view) ? 'plain' : 'dim');
   const whole = drawName(view);
   const named =
