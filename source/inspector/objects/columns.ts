@@ -1,6 +1,8 @@
 import { cellWidth } from '../../base/text/cells.js';
+import { type Claim, fitColumns, requiredRank } from '../../base/text/fit-columns.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Cell, ObjectTable, TableColumn } from '../../kubernetes/objects/tables/table.js';
+import { cutName, cutReference } from './cut-names.js';
 import type { ObjectRow } from './row.js';
 
 /** The columns of a table: their texts, their widths, and which of them there is room for. */
@@ -14,7 +16,7 @@ export const cellText = (cell: Cell | undefined): string =>
   cell === null || cell === undefined ? '' : safeText(String(cell));
 
 /** `12 (5m ago)` without what is in brackets, for columns that are too narrow. */
-export const shortText = (text: string): string => text.replace(/^(\S+) \([^()]*\)$/u, '$1');
+const shortText = (text: string): string => text.replace(/^(\S+) \([^()]*\)$/u, '$1');
 
 /** Widths in cells of the widest texts of a column. */
 export interface ColumnWidth {
@@ -64,10 +66,40 @@ export function growWidths(widths: TableWidths, rows: readonly ObjectRow[]): Tab
   return { namespace, columns };
 }
 
-/** A column that is shown, with its width. */
+/** The order in which the room is given out. On a narrow screen, the last claims yield first. */
+const ranks = { usual: 1, good: 2, favoured: 3, full: 4, wide: 5, fullFavoured: 6 } as const;
+
+interface ColumnStyle {
+  /** A longer text may be cut to this width. */
+  readonly least: number;
+  /** The width that the column gets before any column gets its full width. */
+  readonly good: number;
+  /** True for a wide column that is worth a cut in the others. */
+  readonly isFavoured?: boolean;
+  /** Shortens a text that is wider than the column. The rest of the excess is cut at the end. */
+  cut(text: string, width: number): string;
+}
+
+const plainStyle: ColumnStyle = { least: 'CrashLoopBackOff'.length, good: 0, cut: shortText };
+
+/** One very long name must not take the room of `Init:CrashLoopBackOff`, or of the node. */
+const nameStyle: ColumnStyle = { least: 24, good: 44, cut: cutName };
+
+const styles: ReadonlyMap<string | undefined, Partial<ColumnStyle>> = new Map([
+  ['Status', { good: 'NotReady,SchedulingDisabled'.length }],
+  ['Reason', { good: 'FailedScheduling'.length }],
+  ['Object', { good: 28, cut: cutReference }],
+  ['Node', { good: 20, isFavoured: true, cut: cutName }],
+]);
+
+export const findStyle = (column: TableColumn | undefined): ColumnStyle =>
+  column?.format === 'name' ? nameStyle : { ...plainStyle, ...styles.get(column?.name) };
+
+/** The index of a column in its table. The namespace is a part of each row, and has no index. */
+export type ColumnId = number | 'namespace';
+
 export interface ShownColumn {
-  /** The index in the table; undefined for the namespace. */
-  readonly at: number | undefined;
+  readonly id: ColumnId;
   readonly width: number;
 }
 
@@ -79,48 +111,6 @@ export interface ColumnChoice {
   readonly nextSkipped: number;
 }
 
-interface Candidate {
-  readonly at: number | undefined;
-  readonly full: number;
-  /** The width below which the column is of no use. */
-  readonly least: number;
-  /** The width that the column gets before any column gets more than this. */
-  readonly good: number;
-  readonly isBlank: boolean;
-}
-
-/**
- * Columns with longer texts may be cut to this width, which `CrashLoopBackOff` has. Names may be cut to
- * `nameCutTo`.
- */
-const cutTo = 16;
-const nameCutTo = 24;
-
-/** Good widths: one very long name must not take the room of `Init:CrashLoopBackOff`, or of the node. */
-const goodNameWidth = 44;
-const goodWidths: ReadonlyMap<string | undefined, number> = new Map([
-  ['Status', 'NotReady,SchedulingDisabled'.length],
-  ['Reason', 'FailedScheduling'.length],
-  ['Object', 28],
-  ['Node', 20],
-]);
-
-/** With less room than this, events have no column for their type: a warning has a sign before its row. */
-const typeRoom = 100;
-
-const isType = ({ columns }: ObjectTable, at: number): boolean => columns[at]?.name === 'Type';
-
-const totalWidth = (columns: readonly Candidate[], width: 'full' | 'good' | 'least'): number =>
-  columns.reduce((sum, column) => sum + column[width] + columnGap, -columnGap);
-
-/** The index of the column that names the object; -1 if it is a wide column, as it is for events. */
-const findNameColumn = ({ columns }: ObjectTable): number =>
-  columns.findIndex(({ format, priority }) => format === 'name' && priority === 0);
-
-/** The index of an event's message, which has a line of its own; -1 for other kinds. */
-export const findMessageColumn = (table: ObjectTable): number =>
-  findNameColumn(table) < 0 ? table.columns.findIndex(({ name }) => name === 'Message') : -1;
-
 export interface ColumnSpec {
   readonly table: ObjectTable;
   readonly widths: TableWidths;
@@ -130,60 +120,95 @@ export interface ColumnSpec {
   readonly room: number;
 }
 
+interface Candidate {
+  readonly id: ColumnId;
+  readonly least: number;
+  readonly good: number;
+  readonly full: number;
+  /** `kubectl get` prints the wide and the favoured columns only with `-o wide`. */
+  readonly group: 'usual' | 'favoured' | 'wide';
+  readonly isBlank: boolean;
+}
+
+/** With less room than this, events have no column for their type: a warning has a sign before its row. */
+const typeRoom = 100;
+
+const isWide = (column: TableColumn | undefined): boolean => (column?.priority ?? 0) > 0;
+
+/** The index of the column that names the object; -1 if it is a wide column, as it is for events. */
+const findNameColumn = ({ columns }: ObjectTable): number =>
+  columns.findIndex(({ format, priority }) => format === 'name' && priority === 0);
+
+/** The index of an event's message, which has a line of its own; -1 for other kinds. */
+export const findMessageColumn = (table: ObjectTable): number =>
+  findNameColumn(table) < 0 ? table.columns.findIndex(({ name }) => name === 'Message') : -1;
+
+/** Columns in their order, the wide ones last. */
+export function listByPriority({ columns }: ObjectTable): readonly number[] {
+  const all = columns.map((_, at) => at);
+  return [...all.filter((at) => !isWide(columns[at])), ...all.filter((at) => isWide(columns[at]))];
+}
+
 /**
  * Chooses the columns that fit. The columns of `kubectl get` come first, then the wide columns, as long as no
- * text is cut for them. Only the node of a pod is worth a cut. A wide column in which no object has a text is left out.
+ * text is cut for them. A wide column in which no object has a text is left out.
  */
-export function chooseColumns({ table, widths, showsNamespace, skipped, room }: ColumnSpec): ColumnChoice {
-  const nameAt = findNameColumn(table);
-  const toCandidate = (at: number): Candidate => {
-    const { full, short, isBlank } = widths.columns[at] ?? { full: 0, short: 0, isBlank: true };
-    const cut = at === nameAt ? nameCutTo : cutTo;
-    const least = Math.min(short, cut);
-    const good = at === nameAt ? goodNameWidth : (goodWidths.get(table.columns[at]?.name) ?? least);
-    return { at, full, good: Math.min(full, good), least, isBlank };
-  };
-  const isWide = ({ at = 0 }: Candidate): boolean => (table.columns[at]?.priority ?? 0) > 0;
-  const name = nameAt < 0 ? undefined : toCandidate(nameAt);
-  const listed = listByPriority(table).filter((at) => at !== nameAt && at !== findMessageColumn(table));
-  const others = (nameAt < 0 && room < typeRoom ? listed.filter((at) => !isType(table, at)) : listed).map(
-    toCandidate,
-  );
-  const usualOthers = others.filter((each) => !isWide(each));
-  const wideOthers = others.filter((each) => isWide(each) && !each.isBlank);
-  const apart = pinColumns(showsNamespace, widths.namespace, name);
-  const usual = [...apart, ...usualOthers];
-  const isNameJoined =
-    apart.length > 1 && usual.reduce((sum, each) => sum + widthApart(each, name), 0) > room;
-  const chosen = isNameJoined ? joinColumns(apart) : apart;
-  const pinned = chosen.length;
-  const hasRoom = totalWidth([...chosen, ...usualOthers], 'least') <= room;
-  const unseen = [...(hasRoom ? usualOthers : putBlankLast(usualOthers)), ...wideOthers].slice(skipped);
-  const fitting = unseen.findIndex((each) => {
-    chosen.push(each);
-    const isExtra = skipped === 0 && isWide(each);
-    return totalWidth(chosen, isExtra ? 'full' : 'least') > room && chosen.length > pinned + 1;
+export function chooseColumns(spec: ColumnSpec): ColumnChoice {
+  const { skipped, room } = spec;
+  const others = listScrolling(spec);
+  const usual = others.filter(({ group }) => group === 'usual');
+  const wide = others.filter(({ group, isBlank }) => group !== 'usual' && !isBlank);
+  const { pinned, isNameJoined } = pinColumns(spec, usual);
+  const hasRoom = sumLeastWidths([...pinned, ...usual]) <= room;
+  const unseen = [...(hasRoom ? usual : putBlankLast(usual)), ...wide].slice(skipped);
+  const candidates = [...pinned, ...unseen];
+  const claims = candidates.map((candidate, at) => {
+    // Scrolling reaches each column, because the first column after the pinned columns is always shown.
+    if (at <= pinned.length) {
+      return claimFrom(candidate, requiredRank);
+    }
+    return skipped > 0 ? claimFrom(candidate, ranks.usual) : claimByGroup(candidate);
   });
-  const shown = fitting < 0 ? chosen : chosen.slice(0, -1);
-  const node = wideOthers.find(({ at = 0 }) => table.columns[at]?.name === 'Node');
-  const columns = skipped === 0 && hasRoom ? addNode(shown, node, room) : shown;
+  const widths = fitColumns(claims, room, columnGap);
+  const firstHidden = widths.slice(pinned.length).indexOf(0);
   return {
-    columns: shareRoom(columns, room),
+    columns: candidates
+      .map(({ id }, at) => ({ id, width: widths[at] ?? 0 }))
+      .filter(({ width }) => width > 0),
     isNameJoined,
-    nextSkipped: fitting < 0 ? 0 : skipped + fitting,
+    nextSkipped: firstHidden < 0 ? 0 : skipped + firstHidden,
   };
 }
 
-/** Shows where pods run, if the other columns keep a good width. */
-function addNode(
-  shown: readonly Candidate[],
-  node: Candidate | undefined,
-  room: number,
-): readonly Candidate[] {
-  if (node === undefined || shown.includes(node)) {
-    return shown;
-  }
-  return totalWidth(shown, 'good') + columnGap + node.least <= room ? [...shown, node] : shown;
+const claimFrom = ({ least, good, full, group }: Candidate, rank: number): readonly Claim[] => [
+  { width: least, rank },
+  { width: good, rank: Math.max(rank, ranks.good) },
+  { width: full, rank: group === 'favoured' ? ranks.fullFavoured : ranks.full },
+];
+
+const claimByGroup = (candidate: Candidate): readonly Claim[] =>
+  candidate.group === 'wide'
+    ? [{ width: candidate.full, rank: ranks.wide }]
+    : claimFrom(candidate, ranks[candidate.group]);
+
+const sumLeastWidths = (columns: readonly Candidate[]): number =>
+  columns.reduce((sum, { least }) => sum + least + columnGap, -columnGap);
+
+function toCandidate({ table, widths }: ColumnSpec, at: number): Candidate {
+  const { full, short, isBlank } = widths.columns[at] ?? { full: 0, short: 0, isBlank: true };
+  const { least, good, isFavoured } = findStyle(table.columns[at]);
+  const wideGroup = isFavoured ? 'favoured' : 'wide';
+  const group = isWide(table.columns[at]) ? wideGroup : 'usual';
+  return { id: at, least: Math.min(short, least), good: Math.min(full, good), full, group, isBlank };
+}
+
+function listScrolling(spec: ColumnSpec): readonly Candidate[] {
+  const { table, room } = spec;
+  const [nameAt, messageAt] = [findNameColumn(table), findMessageColumn(table)];
+  const hidesType = nameAt < 0 && room < typeRoom;
+  return listByPriority(table)
+    .filter((at) => at !== nameAt && at !== messageAt && !(hidesType && table.columns[at]?.name === 'Type'))
+    .map((at) => toCandidate(spec, at));
 }
 
 /** Columns in which no object has a text are the first to go. */
@@ -192,51 +217,42 @@ const putBlankLast = (columns: readonly Candidate[]): readonly Candidate[] => [
   ...columns.filter(({ isBlank }) => isBlank),
 ];
 
-/** Names in a column of their own are not cut. */
-const widthApart = (column: Candidate, name: Candidate | undefined): number =>
-  (column === name ? column.full : column.least) + columnGap;
-
-/** Columns in their order, the wide ones last. */
-export function listByPriority({ columns }: ObjectTable): readonly number[] {
-  const all = columns.map((_, at) => at);
-  const isWide = (at: number): boolean => (columns[at]?.priority ?? 0) > 0;
-  return [...all.filter((at) => !isWide(at)), ...all.filter(isWide)];
-}
-
-/** The columns that stay when others are scrolled: the namespace and the name. */
-function pinColumns(showsNamespace: boolean, namespace: number, name: Candidate | undefined): Candidate[] {
-  return [
-    ...(showsNamespace
-      ? [{ at: undefined, full: namespace, good: namespace, least: namespace, isBlank: false }]
-      : []),
-    ...(name === undefined ? [] : [name]),
-  ];
-}
-
-/** Puts the namespace before the name, in one column: a short namespace leaves its room to the name. */
-function joinColumns(columns: readonly Candidate[]): Candidate[] {
-  const full = columns.reduce((sum, column) => sum + column.full + 1, -1);
-  return [
-    {
-      at: columns.at(-1)?.at,
-      full,
-      good: Math.min(full, goodNameWidth),
-      least: Math.min(full, nameCutTo),
-      isBlank: false,
-    },
-  ];
-}
-
-/** Gives each column its minimum width, then its preferred width, then its full width, each time from the left. */
-function shareRoom(columns: readonly Candidate[], room: number): readonly ShownColumn[] {
-  const shown = columns.map((column) => ({ ...column, width: column.least }));
-  let left = room - totalWidth(columns, 'least');
-  for (const wanted of ['good', 'full'] as const) {
-    for (const column of shown) {
-      const more = Math.max(0, Math.min(column[wanted] - column.width, left));
-      column.width += more;
-      left -= more;
-    }
+/**
+ * Returns the columns that stay when others are scrolled: the namespace and the name. If names would be cut, the two
+ * share one column, in which a short namespace leaves its room to the name.
+ */
+function pinColumns(
+  spec: ColumnSpec,
+  usual: readonly Candidate[],
+): { readonly pinned: readonly Candidate[]; readonly isNameJoined: boolean } {
+  const { table, widths, showsNamespace, room } = spec;
+  const nameAt = findNameColumn(table);
+  const names = nameAt < 0 ? [] : [toCandidate(spec, nameAt)];
+  if (!showsNamespace) {
+    return { pinned: names, isNameJoined: false };
   }
-  return shown;
+  const width = widths.namespace;
+  const namespace: Candidate = {
+    id: 'namespace',
+    least: width,
+    good: width,
+    full: width,
+    group: 'usual',
+    isBlank: false,
+  };
+  const [name] = names;
+  if (
+    name === undefined ||
+    sumLeastWidths([namespace, { ...name, least: name.full }, ...usual]) + columnGap <= room
+  ) {
+    return { pinned: [namespace, ...names], isNameJoined: false };
+  }
+  const full = width + '/'.length + name.full;
+  const joined = {
+    ...name,
+    least: Math.min(full, nameStyle.least),
+    good: Math.min(full, nameStyle.good),
+    full,
+  };
+  return { pinned: [joined], isNameJoined: true };
 }

@@ -8,13 +8,13 @@ import {
   cellText,
   columnGap,
   findMessageColumn,
+  findStyle,
   headingOf,
   type ShownColumn,
-  shortText,
 } from '../columns.js';
+import { joinName } from '../cut-names.js';
 import type { ObjectRow } from '../row.js';
 import type { OpenTable } from '../state.js';
-import { cutName, cutReference, joinName } from './cut-names.js';
 
 const gap = span(' '.repeat(columnGap));
 
@@ -25,10 +25,10 @@ function joinCells(cells: readonly Span[]): Row {
 /** The sorted column has an arrow in its heading. */
 function headingText(
   { table, arrangement: { sort } }: OpenTable,
-  { at, width }: ShownColumn,
+  { id: at, width }: ShownColumn,
   isNameJoined: boolean,
 ): string {
-  if (at === undefined) {
+  if (at === 'namespace') {
     return 'NAMESPACE';
   }
   const column = table.columns[at];
@@ -44,7 +44,7 @@ function headingText(
 
 export function headingRow(open: OpenTable, { columns, isNameJoined }: ColumnChoice): Row {
   const cells = columns.map((column) => {
-    const isSorted = column.at !== undefined && column.at === open.arrangement.sort?.column;
+    const isSorted = column.id === open.arrangement.sort?.column;
     // The arrow of the sorted column may take the place of the heading's last letter.
     const text = takeCells(headingText(open, column, isNameJoined), column.width);
     return span(fit(text, column.width), isSorted ? 'accent' : 'dim');
@@ -86,38 +86,29 @@ export function messageRow({ table }: OpenTable, { cells }: ObjectRow): Row | un
 
 /** The number of columns up to the name. */
 const nameEnd = ({ columns, isNameJoined }: ColumnChoice): number =>
-  isNameJoined || columns[0]?.at !== undefined ? 1 : 2;
+  isNameJoined || columns[0]?.id !== 'namespace' ? 1 : 2;
 
 function drawCell(
   { table }: OpenTable,
-  { at, width }: ShownColumn,
+  { id: at, width }: ShownColumn,
   row: ObjectRow,
   isNameJoined: boolean,
   isLoud: boolean,
 ): Span {
-  if (at === undefined) {
+  if (at === 'namespace') {
     return span(fitMiddle(safeText(row.namespace), width), 'dim');
   }
   const column = table.columns[at];
   const isName = column?.format === 'name';
   const text = cellText(row.cells[at]);
   const tone = toneOf(table, row, at, isName, isLoud);
-  if (isName) {
-    return span(
-      fit(isNameJoined ? joinName(safeText(row.namespace), text, width) : cutName(text, width), width),
-      tone,
-    );
+  if (isName && isNameJoined) {
+    return span(fit(joinName(safeText(row.namespace), text, width), width), tone);
   }
   if (column?.type === 'integer' || column?.type === 'number') {
     return span(fitRight(text, width), tone);
   }
-  if (column?.name === 'Object') {
-    return span(fit(cutReference(text, width), width), tone);
-  }
-  if (column?.name === 'Node') {
-    return span(fit(cutName(text, width), width), tone);
-  }
-  return span(fit(cellWidth(text) > width ? shortText(text) : text, width), tone);
+  return span(fit(cellWidth(text) > width ? findStyle(column).cut(text, width) : text, width), tone);
 }
 
 function toneOf(

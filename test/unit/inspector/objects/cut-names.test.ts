@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { cutName, cutReference } from '../../../../source/inspector/objects/view/cut-names.js';
+import { cutName, cutReference } from '../../../../source/inspector/objects/cut-names.js';
 
 test('the object of an event loses letters of its kind before those of its name', () => {
   assert.equal(cutReference('persistentvolumeclaim/data', 40), 'persistentvolumeclaim/data');

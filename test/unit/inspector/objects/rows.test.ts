@@ -130,7 +130,7 @@ describe('columns of a table', () => {
     const choice = chooseColumns({ table, widths, showsNamespace: true, skipped, room });
     assert.ok(choice.columns.reduce((sum, { width }) => sum + width + 2, -2) <= room);
     return {
-      names: choice.columns.map(({ at }) => (at === undefined ? '' : table.columns[at]?.name)),
+      names: choice.columns.map(({ id }) => (id === 'namespace' ? '' : table.columns[id]?.name)),
       choice,
     };
   };
@@ -155,7 +155,7 @@ describe('columns of a table', () => {
     const widths = growWidths(headingWidths(requests), [{ ...rows[0], namespace: '', cells }]);
     const namesIn = (room: number) =>
       chooseColumns({ table: requests, widths, showsNamespace: false, skipped: 0, room }).columns.map(
-        ({ at = -1 }) => requests.columns[at]?.name,
+        ({ id }) => requests.columns[Number(id)]?.name,
       );
     assert.deepEqual(namesIn(74), ['Name', 'Age', 'SignerName', 'Requestor', 'Condition']);
     assert.deepEqual(namesIn(116), [

@@ -1,7 +1,7 @@
 /** Shortens names, and keeps the part in which they differ. */
 
-import { cellWidth, cutEnd, cutMiddle } from '../../../base/text/cells.js';
-import { builtInKinds } from '../../../kubernetes/objects/built-in-kinds.js';
+import { cellWidth, cutEnd, cutMiddle } from '../../base/text/cells.js';
+import { builtInKinds } from '../../kubernetes/objects/built-in-kinds.js';
 
 /**
  * Names of one workload differ in their ends. Names of machines, such as
