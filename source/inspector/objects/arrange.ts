@@ -4,13 +4,14 @@ import { parseAge } from '../../base/text/parse-age.js';
 import { type KubeMap, textAt } from '../../kubernetes/codec/tree.js';
 import { readEventTimes } from '../../kubernetes/objects/tables/events.js';
 import type { ObjectTable } from '../../kubernetes/objects/tables/table.js';
+import type { ColumnId } from './columns.js';
 import type { RowFilter } from './query.js';
 import { createFilter, type ObjectRow } from './row.js';
 import { compareKeys, mergeSorted } from './rows.js';
 
 export interface Arrangement extends RowFilter {
   /** Undefined: by namespace and name, as they are stored. */
-  readonly sort: { readonly column: number; readonly isReversed: boolean } | undefined;
+  readonly sort: { readonly column: ColumnId; readonly isReversed: boolean } | undefined;
   /** The time at which the filter compares ages, in wall milliseconds. Undefined: when each row was read. */
   readonly agesAtMs?: number | undefined;
 }
@@ -62,12 +63,17 @@ function createCompare(table: ObjectTable, { sort }: Arrangement): Compare {
     return compareKeys;
   }
   const { column, isReversed } = sort;
+  const sign = isReversed ? -1 : 1;
+  if (column === 'namespace') {
+    return (one, other) =>
+      sign * (compareNaturally(one.namespace, other.namespace) || compareNaturally(one.name, other.name)) ||
+      compareKeys(one, other);
+  }
   const readTime = timeReaders.get(table.columns[column]?.name);
   const keyOf = (row: ObjectRow): SortKey =>
     readTime === undefined
       ? toSortKey(row, column)
       : row.object && (Date.parse(readTime(row.object)) || undefined);
-  const sign = isReversed ? -1 : 1;
   return (one, other) => sign * compareSortKeys(keyOf(one), keyOf(other)) || compareKeys(one, other);
 }
 

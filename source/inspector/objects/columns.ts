@@ -67,7 +67,7 @@ export function growWidths(widths: TableWidths, rows: readonly ObjectRow[]): Tab
 }
 
 /** The order in which the room is given out. On a narrow screen, the last claims yield first. */
-const ranks = { usual: 1, good: 2, favoured: 3, full: 4, wide: 5, fullFavoured: 6 } as const;
+const ranks = { sorted: 1, usual: 2, good: 3, favoured: 4, full: 5, wide: 6, fullFavoured: 7 } as const;
 
 interface ColumnStyle {
   /** A longer text may be cut to this width. */
@@ -118,6 +118,8 @@ export interface ColumnSpec {
   /** Columns after the name that are scrolled out to the left. */
   readonly skipped: number;
   readonly room: number;
+  /** The sorted column is shown, with its whole heading, unless it is scrolled out. */
+  readonly sorted?: ColumnId | undefined;
 }
 
 interface Candidate {
@@ -154,10 +156,10 @@ export function listByPriority({ columns }: ObjectTable): readonly number[] {
  * text is cut for them. A wide column in which no object has a text is left out.
  */
 export function chooseColumns(spec: ColumnSpec): ColumnChoice {
-  const { skipped, room } = spec;
+  const { skipped, room, sorted } = spec;
   const others = listScrolling(spec);
   const usual = others.filter(({ group }) => group === 'usual');
-  const wide = others.filter(({ group, isBlank }) => group !== 'usual' && !isBlank);
+  const wide = others.filter(({ id, group, isBlank }) => group !== 'usual' && (!isBlank || id === sorted));
   const { pinned, isNameJoined } = pinColumns(spec, usual);
   const hasRoom = sumLeastWidths([...pinned, ...usual]) <= room;
   const unseen = [...(hasRoom ? usual : putBlankLast(usual)), ...wide].slice(skipped);
@@ -166,6 +168,9 @@ export function chooseColumns(spec: ColumnSpec): ColumnChoice {
     // Scrolling reaches each column, because the first column after the pinned columns is always shown.
     if (at <= pinned.length) {
       return claimFrom(candidate, requiredRank);
+    }
+    if (candidate.id === sorted) {
+      return claimFrom(candidate, ranks.sorted);
     }
     return skipped > 0 ? claimFrom(candidate, ranks.usual) : claimByGroup(candidate);
   });
@@ -194,20 +199,30 @@ const claimByGroup = (candidate: Candidate): readonly Claim[] =>
 const sumLeastWidths = (columns: readonly Candidate[]): number =>
   columns.reduce((sum, { least }) => sum + least + columnGap, -columnGap);
 
-function toCandidate({ table, widths }: ColumnSpec, at: number): Candidate {
+function toCandidate({ table, widths, sorted }: ColumnSpec, at: number): Candidate {
+  const column = table.columns[at];
   const { full, short, isBlank } = widths.columns[at] ?? { full: 0, short: 0, isBlank: true };
-  const { least, good, isFavoured } = findStyle(table.columns[at]);
+  const { least, good, isFavoured } = findStyle(column);
+  const heading = at === sorted && column !== undefined ? cellWidth(headingOf(column)) : 0;
   const wideGroup = isFavoured ? 'favoured' : 'wide';
-  const group = isWide(table.columns[at]) ? wideGroup : 'usual';
-  return { id: at, least: Math.min(short, least), good: Math.min(full, good), full, group, isBlank };
+  const group = isWide(column) ? wideGroup : 'usual';
+  return {
+    id: at,
+    least: Math.max(heading, Math.min(short, least)),
+    good: Math.min(full, good),
+    full,
+    group,
+    isBlank,
+  };
 }
 
 function listScrolling(spec: ColumnSpec): readonly Candidate[] {
-  const { table, room } = spec;
+  const { table, room, sorted } = spec;
   const [nameAt, messageAt] = [findNameColumn(table), findMessageColumn(table)];
-  const hidesType = nameAt < 0 && room < typeRoom;
+  const typeAt = table.columns.findIndex(({ name }) => name === 'Type');
+  const hiddenAt = nameAt < 0 && room < typeRoom && typeAt !== sorted ? typeAt : -1;
   return listByPriority(table)
-    .filter((at) => at !== nameAt && at !== messageAt && !(hidesType && table.columns[at]?.name === 'Type'))
+    .filter((at) => at !== nameAt && at !== messageAt && at !== hiddenAt)
     .map((at) => toCandidate(spec, at));
 }
 
@@ -247,7 +262,7 @@ function pinColumns(
   ) {
     return { pinned: [namespace, ...names], isNameJoined: false };
   }
-  const full = width + '/'.length + name.full;
+  const full = Math.max(width + '/'.length + name.full, 'NAMESPACE/↓NAME'.length);
   const joined = {
     ...name,
     least: Math.min(full, nameStyle.least),

@@ -43,6 +43,9 @@ export interface ObjectsQuery {
   readonly search?: RowFilter;
 }
 
+export const showsNamespace = ({ kind, namespace }: ObjectsQuery): boolean =>
+  kind.isNamespaced && namespace === undefined;
+
 /**
  * The number of objects that are read at once. The user can read more. Few objects belong to any one owner,
  * so a table of related objects reads more. A search reads all objects.

@@ -8,6 +8,7 @@ import { type Reduce, type Step, step } from '../state/step.js';
 import { type Arrangement, arrangeRows, firstSort, plainArrangement, rearrangeRows } from './arrange.js';
 import {
   type ColumnChoice,
+  type ColumnId,
   chooseColumns,
   findMessageColumn,
   growWidths,
@@ -15,7 +16,7 @@ import {
   listByPriority,
 } from './columns.js';
 import { reduceLogs } from './logs.js';
-import { type ObjectsQuery, offerFormat, type QueryTarget, type Relation } from './query.js';
+import { type ObjectsQuery, offerFormat, type QueryTarget, type Relation, showsNamespace } from './query.js';
 import type { ObjectRow } from './row.js';
 import { type AppliedChanges, applyRowChanges, applyVerdicts, judgeAgain } from './rows.js';
 import {
@@ -299,9 +300,10 @@ function arrange(state: ObjectsState, open: OpenTable, change: Partial<Arrangeme
 }
 
 /** Sorts by the next column, or the previous one. After the last column, it sorts by key again. */
-function sortByColumn({ table, arrangement }: OpenTable, by: 1 | -1): Arrangement['sort'] {
-  const columns = [undefined, ...listByPriority(table)];
-  const at = columns.indexOf(arrangement.sort?.column);
+function sortByColumn({ table, arrangement, query }: OpenTable, by: 1 | -1): Arrangement['sort'] {
+  const namespace: readonly ColumnId[] = showsNamespace(query) ? ['namespace'] : [];
+  const columns = [undefined, ...namespace, ...listByPriority(table)];
+  const at = Math.max(0, columns.indexOf(arrangement.sort?.column));
   const column = columns.at((at + by) % columns.length);
   return column === undefined ? undefined : { column, isReversed: false };
 }
@@ -365,14 +367,14 @@ const signColumns = 4;
 
 /** Chooses the columns that fit into a pane of this width. */
 export function layOutTable(
-  { table, widths, columnsSkipped, query }: OpenTable,
+  { table, widths, columnsSkipped, query, arrangement }: OpenTable,
   columns: number,
 ): ColumnChoice {
-  const showsNamespace = query.kind.isNamespaced && query.namespace === undefined;
   return chooseColumns({
     table,
     widths,
-    showsNamespace,
+    showsNamespace: showsNamespace(query),
+    sorted: arrangement.sort?.column,
     skipped: columnsSkipped,
     room: columns - signColumns,
   });

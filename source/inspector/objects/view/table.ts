@@ -22,34 +22,22 @@ function joinCells(cells: readonly Span[]): Row {
   return cells.flatMap((cell, index) => (index === 0 ? [cell] : [gap, cell]));
 }
 
-/** The sorted column has an arrow in its heading. */
-function headingText(
-  { table, arrangement: { sort } }: OpenTable,
-  { id: at, width }: ShownColumn,
-  isNameJoined: boolean,
-): string {
-  if (at === 'namespace') {
-    return 'NAMESPACE';
-  }
-  const column = table.columns[at];
-  const text = column === undefined ? '' : headingOf(column);
-  const name = isNameJoined && column?.format === 'name' ? `NAMESPACE/${text}` : text;
-  if (sort?.column !== at) {
-    return name;
-  }
-  const arrow = sort.isReversed ? '↑' : '↓';
-  // `LAST↓SEEN` has all its letters where there is no room for one more.
-  return cellWidth(name) < width || !name.includes(' ') ? `${arrow}${name}` : name.replace(' ', arrow);
-}
-
-export function headingRow(open: OpenTable, { columns, isNameJoined }: ColumnChoice): Row {
-  const cells = columns.map((column) => {
-    const isSorted = column.id === open.arrangement.sort?.column;
-    // The arrow of the sorted column may take the place of the heading's last letter.
-    const text = takeCells(headingText(open, column, isNameJoined), column.width);
-    return span(fit(text, column.width), isSorted ? 'accent' : 'dim');
+/**
+ * The arrow of the sorted column stands in the gap before its heading, so that it cuts no heading and moves no column.
+ * A joined heading has the arrow before the sorted part: `↓NAMESPACE/NAME` or `NAMESPACE/↓NAME`.
+ */
+export function headingRow({ table, arrangement: { sort } }: OpenTable, layout: ColumnChoice): Row {
+  const arrow = sort?.isReversed ? '↑' : '↓';
+  return layout.columns.map(({ id, width }, index) => {
+    const column = id === 'namespace' ? undefined : table.columns[id];
+    const own = column === undefined ? 'NAMESPACE' : headingOf(column);
+    const isJoined = layout.isNameJoined && index === 0;
+    const isSorted = sort?.column === id;
+    const text = isJoined ? `NAMESPACE/${isSorted ? arrow : ''}${own}` : own;
+    const leads = isJoined ? sort?.column === 'namespace' : isSorted;
+    const lead = (leads ? arrow : '').padStart(columnGap);
+    return span(lead + fit(takeCells(text, width), width), leads || isSorted ? 'accent' : 'dim');
   });
-  return [span('  '), ...joinCells(cells)];
 }
 
 /** A change is marked for this time, in milliseconds; its cells stand out at first. */

@@ -230,16 +230,42 @@ describe('tables of objects', () => {
   test('are sorted by any column, in both directions', async () => {
     await onScreen(async (screen) => {
       await run(screen, 'pods');
-      for (let columns = 0; columns < 20 && !screen.frame.includes('↓RESTART'); columns += 1) {
+      for (let columns = 0; columns < 20 && !screen.frame.includes('↓RESTARTS'); columns += 1) {
         await screen.press('s');
       }
       await screen.press('home');
       assert.match(selected(screen), / 128/);
       await screen.press('S', 'home');
-      assert.match(screen.frame, /↑RESTART/);
+      assert.match(screen.frame, /↑RESTARTS/);
       assert.doesNotMatch(selected(screen), / 128/);
     });
   });
+
+  test('show the whole heading of each sorted column, also of a column that had no room', () =>
+    onScreen(async (screen) => {
+      await run(screen, 'pods');
+      const headings = ['NAMESPACE/NAME', 'NAME', 'READY', 'STATUS', 'RESTARTS', 'AGE', 'IP', 'NODE'];
+      for (const heading of [...headings, 'NOMINATED NODE', 'READINESS GATES']) {
+        await screen.press('s');
+        assert.ok(screen.frame.includes(`↓${heading} `), screen.frame);
+      }
+    }));
+
+  test('are sorted by the namespace or by the name, as the arrow of their shared column says', () =>
+    onScreen(async (screen) => {
+      const listNamespaces = () =>
+        screen.lines.flatMap((line) => /(kube-system|shop)\//u.exec(line)?.[1] ?? []);
+      await run(screen, 'pods');
+      await screen.press('s');
+      assert.match(screen.frame, /↓NAMESPACE\/NAME/u);
+      const sorted = listNamespaces();
+      assert.deepEqual([...new Set(sorted)], ['kube-system', 'shop']);
+      assert.deepEqual(sorted, sorted.toSorted());
+      await screen.press('S');
+      assert.deepEqual(listNamespaces(), sorted.toReversed());
+      await screen.press('s');
+      assert.match(screen.frame, /NAMESPACE\/↓NAME.*shop\/batch.*kube-system\/etcd.*shop\/web/su);
+    }));
 
   test('read a large kind in parts, say what more costs, and search all of it', async () => {
     const keys = Object.fromEntries(
