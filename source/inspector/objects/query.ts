@@ -6,7 +6,7 @@ import { readPodSelector, selectsPods } from '../../kubernetes/objects/pod-selec
 import { parseLabelSelector } from '../../kubernetes/objects/selectors.js';
 import { isOfHelm } from '../../kubernetes/objects/tables/helm.js';
 
-/** Selects the rows of a table: a kind, a namespace, and the object that the rows belong to. */
+/** Selects the rows of a table: a kind, its namespaces, and the object that the rows belong to. */
 
 /** A step from an object to others: its owner, its pods, or the objects that name it as their owner. */
 export type Relation = 'owner' | 'pods' | 'owned';
@@ -36,15 +36,18 @@ export interface ObjectsQuery {
   /** The registry's root, with the separator at its end. */
   readonly root: ByteString;
   readonly kind: ObjectKind;
-  /** Undefined for all namespaces, and for kinds that have none. */
-  readonly namespace: string | undefined;
+  /** Empty for all namespaces, and for kinds that have none. */
+  readonly namespaces: readonly string[];
   readonly belonging: Belonging | undefined;
   /** Reads all objects, however many there are, and keeps only these rows. */
   readonly search?: RowFilter;
 }
 
-export const showsNamespace = ({ kind, namespace }: ObjectsQuery): boolean =>
-  kind.isNamespaced && namespace === undefined;
+export const isInNamespaces = ({ namespaces }: ObjectsQuery, namespace: string): boolean =>
+  namespaces.length === 0 || namespaces.includes(namespace);
+
+export const showsNamespace = ({ kind, namespaces }: ObjectsQuery): boolean =>
+  kind.isNamespaced && namespaces.length !== 1;
 
 /**
  * The number of objects that are read at once. The user can read more. Few objects belong to any one owner,
@@ -62,13 +65,13 @@ export const foundRowsMax = 20_000;
 
 /** A table to open, by typed names. The effect finds the kind, which may be a custom resource. */
 export type QueryTarget =
-  /** `argument` is a namespace, or the name of an object if the kind has no namespaces. */
+  /** `argument` has namespaces with commas between them, or the name of an object if the kind has no namespaces. */
   | {
       readonly by: 'name';
       readonly name: string;
       readonly argument: string;
-      /** The namespace for an empty argument; left out for all namespaces. */
-      readonly namespace?: string | undefined;
+      /** The namespaces for an empty argument; left out for all namespaces. */
+      readonly namespaces?: readonly string[];
     }
   /** The directory of a kind in the registry: `pods/`, `acme.io/widgets/`. */
   | { readonly by: 'directory'; readonly directory: ByteString }

@@ -90,11 +90,11 @@ function openWanted(state: ObjectsState, { root, target }: EventOf<'objects-want
   const [, argument = '', filter = ''] =
     /^(?:-A\b|(?:-n +)?([^-/!\s][^=|\s]*)(?!\S))? *\/?(.*)$/su.exec(target.argument) ?? [];
   const visit = { ...plainVisit, arrangement: { ...plainArrangement, filter } };
-  const namespace = /^-A\b/u.test(target.argument) ? undefined : state.namespace;
+  const namespaces = /^-A\b/u.test(target.argument) ? [] : state.namespaces;
   return openTable(
     state,
     root,
-    { ...target, argument, namespace },
+    { ...target, argument, namespaces },
     { visit, trail, choosesNamespace: true },
     true,
   );
@@ -138,12 +138,12 @@ function reopen(state: ObjectsState): ObjectsStep {
 }
 
 /** A table of all namespaces ends the choice, however the user came to it. A jump to an object chooses nothing. */
-function findChosenNamespace({ namespace, opening }: ObjectsState, query: ObjectsQuery): string | undefined {
+function findChosenNamespaces({ namespaces, opening }: ObjectsState, query: ObjectsQuery): readonly string[] {
   if (!query.kind.isNamespaced) {
-    return namespace;
+    return namespaces;
   }
-  const showsAll = query.namespace === undefined && query.belonging === undefined;
-  return showsAll || opening?.choosesNamespace === true ? query.namespace : namespace;
+  const showsAll = query.namespaces.length === 0 && query.belonging === undefined;
+  return showsAll || opening?.choosesNamespace === true ? query.namespaces : namespaces;
 }
 
 function showOpened(
@@ -176,7 +176,7 @@ function showOpened(
     cost: { objects: 0, bytes: 0, ms: 0 },
     judgedMs: 0,
   };
-  const next = { ...state, open, trail, opening: undefined, namespace: findChosenNamespace(state, query) };
+  const next = { ...state, open, trail, opening: undefined, namespaces: findChosenNamespaces(state, query) };
   return step(
     next,
     [],
@@ -310,8 +310,9 @@ function sortByColumn({ table, arrangement, query }: OpenTable, by: 1 | -1): Arr
 
 /** Shows only the namespace of the selected row, or all namespaces again. */
 function toggleNamespace(state: ObjectsState, { query, cursor, arrangement }: OpenTable): ObjectsStep {
-  const namespace = query.namespace === undefined ? selectedRow(state)?.namespace : undefined;
-  const target: QueryTarget = { by: 'query', query: { ...query, namespace }, selected: cursor };
+  const row = query.namespaces.length === 0 ? selectedRow(state) : undefined;
+  const namespaces = row === undefined ? [] : [row.namespace];
+  const target: QueryTarget = { by: 'query', query: { ...query, namespaces }, selected: cursor };
   return goOn(state, target, { ...plainVisit, arrangement }, true);
 }
 
@@ -348,8 +349,8 @@ function enterSelected(state: ObjectsState, { query }: OpenTable): ObjectsStep {
 }
 
 function restoreFromTable(state: ObjectsState, { query }: OpenTable): ObjectsStep {
-  const { root, kind, namespace } = query;
-  const inside = kind.isNamespaced && namespace !== undefined ? `${namespace}/` : '';
+  const { root, kind, namespaces } = query;
+  const inside = kind.isNamespaced && namespaces.length === 1 ? `${namespaces[0]}/` : '';
   const selected = state.moment === undefined ? state.open?.gone?.key : selectedRow(state)?.key;
   const wanted = {
     type: 'undelete-wanted',

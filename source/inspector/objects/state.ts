@@ -97,8 +97,8 @@ export interface ObjectsState {
         readonly choosesNamespace: boolean;
       }
     | undefined;
-  /** The namespace that the user chose. It stays for each kind that is typed without one. */
-  readonly namespace?: string | undefined;
+  /** The namespaces that the user chose; empty for all. They stay for each kind that is typed without any. */
+  readonly namespaces: readonly string[];
   /** The page that opens when its first read ends. */
   readonly pendingPage: 'description' | 'logs' | undefined;
   /** The object of the description or the logs. The selection of a live list may have moved on. */
@@ -235,6 +235,7 @@ export const initialObjects: ObjectsState = {
   open: undefined,
   trail: [],
   opening: undefined,
+  namespaces: [],
   run: 0,
   catalog: undefined,
   pendingPage: undefined,

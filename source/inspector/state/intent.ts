@@ -92,7 +92,7 @@ export type Intent =
       readonly query: ObjectsQuery;
       readonly cursor: ByteString | undefined;
     }
-  /** Show the table of a kind. `argument` is a namespace, the name of an object that has none, or empty. */
+  /** Show the table of a kind. `argument` is `shop,monitoring`, the name of an object without a namespace, or empty. */
   | {
       readonly type: 'show-objects';
       readonly root: ByteString;

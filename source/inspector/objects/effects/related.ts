@@ -21,6 +21,9 @@ export interface FoundTable {
   readonly selected: ByteString | undefined;
 }
 
+const toList = (namespace: string | undefined): readonly string[] =>
+  namespace === undefined ? [] : [namespace];
+
 interface RelatedSearch extends Extract<QueryTarget, { by: 'relation' }> {
   readonly root: ByteString;
   readonly revision: number | undefined;
@@ -102,7 +105,7 @@ async function findOwner(
   );
   return count === 0
     ? `The owner, ${kind.singular} ${owner.name}, does not exist any more.`
-    : { query: { root, kind, namespace: scope, belonging: undefined }, selected: from };
+    : { query: { root, kind, namespaces: toList(scope), belonging: undefined }, selected: from };
 }
 
 const findOwnerKind = (
@@ -118,7 +121,7 @@ function findPods(
     return 'Pods are no kind.';
   }
   if (kind.group === '' && kind.plural === 'namespaces') {
-    return { query: { root, kind: pods, namespace: name, belonging: undefined }, selected: undefined };
+    return { query: { root, kind: pods, namespaces: [name], belonging: undefined }, selected: undefined };
   }
   const test = findPodsTest(kind, object);
   if (test === undefined) {
@@ -126,7 +129,7 @@ function findPods(
   }
   const scope = kind.isNamespaced ? namespace : undefined;
   return {
-    query: { root, kind: pods, namespace: scope, belonging: { to: text, test } },
+    query: { root, kind: pods, namespaces: toList(scope), belonging: { to: text, test } },
     selected: undefined,
   };
 }
@@ -155,7 +158,7 @@ async function findOwned(
       left = Math.max(left, total - searchedMax);
       if (objects.some(({ value }) => isOwnedBy(value, uid))) {
         const belonging = { to: text, test: { kind: 'owner', uid } } as const;
-        return { query: { root, kind: owned, namespace: scope, belonging }, selected: undefined };
+        return { query: { root, kind: owned, namespaces: toList(scope), belonging }, selected: undefined };
       }
       for (const reason of objects.flatMap(({ value }) => explainOpaqueValue(value) ?? [])) {
         unreadable.add(reason);

@@ -3,7 +3,7 @@ import type { StoredObject } from '../../../kubernetes/objects/object-source.js'
 import { explainPartialObject, readStoredObject } from '../../../kubernetes/objects/read-stored-object.js';
 import type { Cell, ObjectTable } from '../../../kubernetes/objects/tables/table.js';
 import { selectHealthFields } from '../../../kubernetes/objects/unhealthy.js';
-import { belongingFields, createBelongingTest, type ObjectsQuery } from '../query.js';
+import { belongingFields, createBelongingTest, isInNamespaces, type ObjectsQuery } from '../query.js';
 import { createFilter, type ObjectRow } from '../row.js';
 import { judgeObject } from '../rows.js';
 
@@ -13,7 +13,8 @@ export interface RowReader {
   toRow(stored: StoredObject, nowMs: number): ObjectRow | undefined;
 }
 
-export function createRowReader({ kind, belonging, search }: ObjectsQuery, table: ObjectTable): RowReader {
+export function createRowReader(query: ObjectsQuery, table: ObjectTable): RowReader {
+  const { kind, belonging, search } = query;
   const isFound = search && createFilter(search);
   const belongs = belonging && createBelongingTest(belonging.test);
   // The filter can select by labels.
@@ -21,6 +22,9 @@ export function createRowReader({ kind, belonging, search }: ObjectsQuery, table
   const selection = mergeSelections(selectHealthFields(kind), selectFields(fields));
   return {
     toRow: (stored, nowMs) => {
+      if (!isInNamespaces(query, stored.namespace)) {
+        return undefined;
+      }
       const reading = readStoredObject(kind, stored, selection);
       const object = reading.object?.tree;
       const damage = reading.object && explainPartialObject(reading.object);

@@ -193,7 +193,8 @@ class ObjectsRuns {
       case 'name': {
         const kind = findBuiltInKind(target.name) ?? (await readAll()).find(target.name);
         if (kind !== undefined) {
-          const argument = target.argument || ((kind.isNamespaced ? target.namespace : undefined) ?? '');
+          const chosen = kind.isNamespaced ? target.namespaces : undefined;
+          const argument = target.argument || (chosen ?? []).join(',');
           return this.#openNamed({ root, kind, argument, revision }, signal);
         }
         const { gap } = await readAll();
@@ -219,7 +220,7 @@ class ObjectsRuns {
     );
   }
 
-  /** The argument is a namespace. For a kind without namespaces it is the name of an object, which is selected. */
+  /** The argument is a list of namespaces. For a kind without namespaces it is the name of an object, which is selected. */
   async #openNamed(
     { root, kind, argument, revision = 0 }: NamedTable,
     signal: AbortSignal,
@@ -229,7 +230,8 @@ class ObjectsRuns {
       return all;
     }
     if (kind.isNamespaced) {
-      return { ...all, query: { ...all.query, namespace: argument } };
+      const namespaces = [...new Set(argument.split(','))].filter((name) => name !== '');
+      return { ...all, query: { ...all.query, namespaces } };
     }
     const key = keysOf(root, { kind, name: argument }).from;
     const request = { key: toBytes(key), countOnly: true, serializable: true, revision };
@@ -297,7 +299,7 @@ interface NamedTable {
 }
 
 const openAll = (root: ByteString, kind: ObjectKind): FoundTable => ({
-  query: { root, kind, namespace: undefined, belonging: undefined },
+  query: { root, kind, namespaces: [], belonging: undefined },
   selected: undefined,
 });
 

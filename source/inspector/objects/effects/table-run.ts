@@ -3,6 +3,7 @@
 import { type Event, Event_EventType } from '../../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
+import type { KeySpan } from '../../../etcd/client/granted-keys.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
 import { bytesOfVisit } from '../../../etcd/client/response-size.js';
 import type { Moment } from '../../../keyspace/history/moment.js';
@@ -10,7 +11,7 @@ import type { Budget } from '../../../keyspace/tree/budget.js';
 import { EtcdObjects, keysOf, placeOf } from '../../../kubernetes/objects/etcd-objects.js';
 import { findRecord } from '../../../kubernetes/objects/helm-records.js';
 import { Informer } from '../../../kubernetes/objects/informer.js';
-import type { ObjectPage, StoredObject } from '../../../kubernetes/objects/object-source.js';
+import type { ObjectPage, ObjectRange, StoredObject } from '../../../kubernetes/objects/object-source.js';
 import { isOfHelm } from '../../../kubernetes/objects/tables/helm.js';
 import { tableOf } from '../../../kubernetes/objects/tables/table.js';
 import { changeFeed } from '../../effects/change-feed.js';
@@ -18,10 +19,11 @@ import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
 import { sharedTicks } from '../../effects/shared-ticks.js';
 import { createSleep } from '../../effects/sleep.js';
-import { countPart, foundRowsMax, type ObjectsQuery } from '../query.js';
+import { countPart, foundRowsMax, isInNamespaces, type ObjectsQuery } from '../query.js';
 import type { ObjectRow } from '../row.js';
 import { type Following, type ObjectsEvent, type ReadCost, shownTimeMs, type TableRead } from '../state.js';
 import { HarmlessRows } from './harmless-rows.js';
+import { listRanges, readRanges } from './read-ranges.js';
 import { createRowReader, type RowReader } from './row-reader.js';
 
 /** Objects are decoded for this time, in milliseconds, before key presses get their turn. */
@@ -54,7 +56,11 @@ export class TableRun {
   readonly #source: EtcdObjects;
   readonly #reader: RowReader;
   readonly #harmless: HarmlessRows;
-  readonly #keys: { readonly from: ByteString; readonly to: ByteString };
+  readonly #ranges: readonly ObjectRange[];
+  /** The keys of each range. */
+  readonly #spans: readonly KeySpan[];
+  /** From the first range to the last. */
+  readonly #keys: KeySpan;
   readonly #ticks: ReturnType<typeof sharedTicks>;
   readonly #stopped = new AbortController();
   /** Objects before this key are read. */
@@ -78,7 +84,7 @@ export class TableRun {
   #cost: ReadCost = { objects: 0, bytes: 0, ms: 0 };
 
   constructor(services: Services, options: TableRunOptions, dispatch: (event: ObjectsEvent) => void) {
-    const { root, kind, namespace } = options.query;
+    const { root, kind } = options.query;
     this.#services = services;
     this.#options = options;
     this.#dispatch = dispatch;
@@ -89,7 +95,9 @@ export class TableRun {
       { source: this.#source, kind, signal: this.#stopped.signal },
       (rows) => dispatch({ type: 'objects-judged', run: options.run, rows }),
     );
-    this.#keys = keysOf(root, { kind, namespace });
+    this.#ranges = listRanges(options.query);
+    this.#spans = this.#ranges.map((range) => keysOf(root, range));
+    this.#keys = this.#spans.reduce((first, last) => ({ from: first.from, to: last.to }));
     this.#frontier = this.#keys.from;
     this.#ticks = sharedTicks(services);
   }
@@ -107,7 +115,9 @@ export class TableRun {
     if (this.#round !== undefined) {
       this.#follow('outdated');
     }
-    changeFeed(services).requestSpan(this.#keys);
+    for (const keys of this.#spans) {
+      changeFeed(services).requestSpan(keys);
+    }
     new Informer({
       ...{ source: this.#source, feed: changeFeed(services), signal },
       list: (round) => this.#list(round),
@@ -199,7 +209,7 @@ export class TableRun {
   }
 
   async #readPages(isAfresh: boolean, signal: AbortSignal): Promise<void> {
-    const { query, budget } = this.#options;
+    const { budget } = this.#options;
     this.#isReplacing = isAfresh;
     const part = new Part(isAfresh ? noCost : this.#cost, this.#limitPart(isAfresh), () =>
       this.#services.nowMs(),
@@ -208,9 +218,8 @@ export class TableRun {
     const collected: ObjectRow[] = [];
     const hasStarted = !isAfresh && this.#frontier !== this.#keys.from;
     const options = { signal, limit: part.limit.read, ...(hasStarted ? { after: this.#frontier } : {}) };
-    const range = { kind: query.kind, namespace: query.namespace };
     await budget.waitForRequest(signal);
-    for await (const page of this.#source.readPages(range, options)) {
+    for await (const page of readRanges(this.#source, this.#ranges, options)) {
       const rows = await this.#decode(page);
       signal.throwIfAborted();
       budget.countKeysVisited(page.objects.length + part.add(page, rows.length) / bytesOfVisit);
@@ -279,19 +288,22 @@ export class TableRun {
   }
 
   #collect(events: readonly Event[]): void {
-    const { root, kind, namespace } = this.#options.query;
-    if (isOfHelm(kind)) {
+    const { query } = this.#options;
+    if (isOfHelm(query.kind)) {
+      const isShown = ({ kv }: Event): boolean => {
+        const record = kv && findRecord(fromBytes(kv.key), query.root, { kind: query.kind });
+        return record !== undefined && isInNamespaces(query, record.namespace);
+      };
       // A new revision replaces the row of another key, and a deleted one brings an older row back.
-      if (events.some(({ kv }) => kv && findRecord(fromBytes(kv.key), root, { kind, namespace }))) {
+      if (events.some(isShown)) {
         this.readAgain();
       }
       return;
     }
-    const { from, to } = this.#keys;
     for (const event of events) {
       const key = event.kv === undefined ? '' : fromBytes(event.kv.key);
       this.#harmless.noteChange(key);
-      if (key >= from && key < to) {
+      if (this.#spans.some(({ from, to }) => key >= from && key < to)) {
         this.#note(key, event);
       }
     }

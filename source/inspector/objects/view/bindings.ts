@@ -144,7 +144,7 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     isOnRow: true,
     description:
       'show only the namespace of the selected object, or all again; the choice stays for other kinds',
-    hint: ({ open }) => (open?.query.namespace === undefined ? 'namespace' : 'all namespaces'),
+    hint: ({ open }) => (open?.query.namespaces.length ? 'all namespaces' : 'namespace'),
     disabled: explainNoNamespaces,
     run: () => [{ type: 'namespace-toggled' }],
   },

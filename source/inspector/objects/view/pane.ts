@@ -27,12 +27,12 @@ function kindText({ query: { kind } }: OpenTable): string {
   );
 }
 
-function placeText({ query: { namespace, belonging, kind } }: OpenTable): string {
-  const scope = namespace === undefined ? '' : ` in ${safeText(namespace)}`;
+function placeText({ query: { namespaces, belonging, kind } }: OpenTable): string {
+  const scope = namespaces.length === 0 ? '' : ` in ${safeText(namespaces.join(', '))}`;
   if (belonging !== undefined) {
     return ` of ${safeText(belonging.to)}${scope}`;
   }
-  return kind.isNamespaced && namespace === undefined ? ' in all namespaces' : scope;
+  return kind.isNamespaced && namespaces.length === 0 ? ' in all namespaces' : scope;
 }
 
 /** Says if the rows are current. This part of the title is never cut. */
@@ -72,12 +72,10 @@ function titleRow(state: ObjectsState, open: OpenTable, columns: number): Row {
   const room = titleRoom('Objects', columns) - rowWidth(status);
   const name: Row = [span(kindText(open), 'plain', true), span(placeText(open))];
   const shown = cutRow(name, Math.max(12, room - rowWidth(filters)));
-  const { namespace, belonging } = open.query;
+  const { namespaces, belonging } = open.query;
   const wayBack = [separator, span('n', 'accent'), span(' all namespaces', 'dim')];
   const showsWayBack =
-    namespace !== undefined &&
-    belonging === undefined &&
-    rowWidth([...shown, ...filters, ...wayBack]) <= room;
+    namespaces.length > 0 && belonging === undefined && rowWidth([...shown, ...filters, ...wayBack]) <= room;
   return [...shown, ...status, ...cutRow(filters, room - rowWidth(shown)), ...(showsWayBack ? wayBack : [])];
 }
 

@@ -22,7 +22,10 @@ for (const kind of ['Secret', 'ConfigMap'] as const) {
     };
     const client = new FakeClient({ ...objectsCluster, keys }).up();
     return withScreen({ client, columns: 160, rows: 50 }, async (screen) => {
-      await screen.type(':helm');
+      await screen.type(':helm shop,other');
+      await screen.press('return');
+      assert.match(textOf(screen), /There are no \S+ in shop, other/u);
+      await screen.type(':helm shop,apps');
       await screen.press('return');
       assert.match(textOf(screen), /apps +web +10 +deployed +store-0\.3\.1/u);
       assert.doesNotMatch(textOf(screen), /failed/u);

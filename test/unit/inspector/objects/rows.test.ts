@@ -18,7 +18,7 @@ import { type PodOptions, pod } from './objects-cluster.js';
 const kind = new KindCatalog().find('pods');
 assert.ok(kind !== undefined);
 const table = tableOf(kind);
-const query: ObjectsQuery = { root: '/registry/', kind, namespace: undefined, belonging: undefined };
+const query: ObjectsQuery = { root: '/registry/', kind, namespaces: [], belonging: undefined };
 
 function rowOf(
   name: string,

@@ -301,6 +301,51 @@ describe('tables of objects', () => {
     });
   });
 
+  test('show several namespaces, follow only these, and keep them for the next kind', () =>
+    onScreen(async (screen, client) => {
+      const put = (namespace: string, name: string) =>
+        client.write(`/registry/pods/${namespace}/${name}`, pod(namespace, name), screen.clock.nowMs());
+      for (const namespace of ['a', 'a-b', 'b', 'c']) {
+        put(namespace, 'old');
+      }
+      const listPods = () =>
+        screen.lines.flatMap((line) => /(\S+) +(old|new) /u.exec(line)?.slice(1).join('/') ?? []);
+      for (const line of ['pods c,a,a-b,c,', 'pods -n none,a,c,a-b']) {
+        await run(screen, line);
+        await screen.advance(1_000);
+        assert.deepEqual(listPods(), ['a-b/old', 'a/old', 'c/old']);
+      }
+      put('b', 'new');
+      put('c', 'new');
+      await screen.advance(1_000);
+      assert.deepEqual(listPods(), ['a-b/old', 'a/old', 'c/new', 'c/old']);
+      await run(screen, 'deploy');
+      assert.match(screen.frame, /There are no deployments in none, a, c, a-b\./u);
+      await screen.press('n');
+      assert.match(screen.frame, /deployments in all namespaces/u);
+    }));
+
+  test('read several namespaces in parts', async () => {
+    const value = '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a"}}';
+    const keys = Object.fromEntries(
+      Object.entries({ a: 4_990, b: 7, c: 30, d: 5 }).flatMap(([namespace, length]) =>
+        Array.from({ length }, (_, index) => [`/registry/configmaps/${namespace}/${index}`, value]),
+      ),
+    );
+    await withScreen({ client: new FakeClient({ ...objectsCluster, keys }).up() }, async (screen) => {
+      const see = async (text: RegExp): Promise<void> => {
+        for (let turns = 0; turns < 200 && !text.test(screen.frame); turns += 1) {
+          await screen.advance(100);
+        }
+        assert.match(screen.frame, text);
+      };
+      await run(screen, 'cm a,c,d');
+      await see(/5,000 · ▲ 25 not read/u);
+      await screen.press('m');
+      await see(/ 5,025 ─╯/u);
+    });
+  });
+
   test('count the objects that come and go beyond the part that is read', async () => {
     const value = '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a"}}';
     const keyAt = (index: number) => `/registry/configmaps/shop/web-${String(index).padStart(5, '0')}`;
