@@ -66,7 +66,8 @@ export function listPeerPaths(evidence: ClusterEvidence): readonly PeerPath[] {
     );
     const [whyOver, medianMs] = [explain(warningMs), estimateMs(figures.histogram, 0.5)];
     const findState = (): PresentState => {
-      if (hasSlowReads) {
+      // A busy host also delays reads, so they need a second witness. The samples of an outage are no such witness.
+      if (hasSlowReads && explainByRestart(direction, all, warningMs) === undefined) {
         return 'confirmed';
       }
       if (whyOver !== undefined) {

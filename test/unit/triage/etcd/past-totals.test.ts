@@ -75,8 +75,15 @@ test('a peer’s later start explains slow round trips, unless the peer has meas
   assert.equal(judgeNetwork(withSlowTrips(['13', '23'], [14, 14, 4], 2)), 'ok', 'two slow samples of m3');
   assert.equal(judgeNetwork(withSlowTrips(['13', '31'], [14, 14, 4])), 'warning');
   assert.equal(judgeNetwork(withSlowTrips(['13', '23'], [14, 14, 14])), 'warning');
+});
+
+test('the round trips of an outage add nothing to slow reads, which a busy host has too', () => {
   const memberReads = [{ id: memberId(3), result: observed({}), latenciesMs: [330, 324, 326] }];
-  assert.equal(judgeNetwork({ ...withSlowTrips(['13'], [14, 14, 4]), memberReads }), 'warning');
+  const judge = (...slow: readonly string[]) =>
+    find({ ...withSlowTrips(slow, [14, 14, 4]), memberReads }, 'slow-peer-network');
+  assert.equal(judge()?.severity, 'ok');
+  assert.deepEqual(judge('13'), judge());
+  assert.equal(judge('13', '31')?.severity, 'warning', 'm3 has measured it since its start');
 });
 
 test('reads are measured only if they decide a warning, and the inspector waits for them', () => {
