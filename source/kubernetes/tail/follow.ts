@@ -3,6 +3,7 @@ import { Informer, type InformerState, type ObjectUpdate } from '../objects/info
 import type { ObjectKind } from '../objects/kind.js';
 import type { ObjectChange, ObjectPage, ObjectSource } from '../objects/object-source.js';
 import { type BatchedChange, FloodBatches } from './flood-batches.js';
+import { MissingNodes } from './missing-nodes.js';
 import { limitOf, TailModel, type TailSelectors, tailedKinds } from './tail-model.js';
 
 export interface ReadCost {
@@ -66,6 +67,7 @@ export class TailFollower {
   /** True if the model is of a lost history, from which the next model inherits nothing. */
   #isBroken = false;
   readonly #batches = new Map<ObjectKind, FloodBatches>();
+  readonly #missingNodes: MissingNodes;
   /** Ends when the models may change again. */
   #hold: Promise<void> | undefined;
   /** The changes that have arrived during a hold or in a batch, from `#nextChange` on. */
@@ -74,6 +76,7 @@ export class TailFollower {
 
   constructor(options: FollowOptions) {
     this.#options = options;
+    this.#missingNodes = new MissingNodes(options);
     for (const kind of tailedKinds) {
       this.#batches.set(
         kind,
@@ -93,6 +96,7 @@ export class TailFollower {
       ranges: tailedKinds.map((kind) => ({ kind, namespace })),
       list: async (round) => {
         const { revision } = await this.read(round);
+        this.#missingNodes.follow(this.model);
         this.#options.onRead?.(revision);
         return revision;
       },
@@ -130,6 +134,7 @@ export class TailFollower {
     if (this.#nextChange >= this.#changes.length) {
       [this.#changes, this.#nextChange] = [[], 0];
     }
+    this.#missingNodes.follow(this.model);
     this.#options.onChange();
   }
 
@@ -161,6 +166,9 @@ export class TailFollower {
         revision ||= page.revision;
         await this.#takePage(model, kind, page, count);
       }
+    }
+    if (atRevision === 0) {
+      await this.#missingNodes.check(model);
     }
     // The history that is inherited includes the changes that still wait.
     while (this.#hold !== undefined || this.#changes.length > 0) {

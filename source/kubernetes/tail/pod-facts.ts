@@ -174,6 +174,9 @@ export function readPod(base: ObjectFacts, pod: KubeMap): PodFacts {
   };
 }
 
+export const isUnreported = ({ stage, awaited }: PodFacts): boolean =>
+  stage === 'starting' && (awaited.step === 'node' || awaited.step === 'kubelet');
+
 const readTemplateHash = (pod: KubeMap): string =>
   textAt(pod, 'metadata', 'labels', 'pod-template-hash') ||
   textAt(pod, 'metadata', 'labels', 'controller-revision-hash');
@@ -342,12 +345,14 @@ const readExit = (exit: KubeTree): ContainerExit => ({
   finishedMs: timeAt(exit, 'finishedAt'),
 });
 
+export const missingNodeCause = 'node does not exist';
+
 /** The reasons of the condition DisruptionTarget, in the words that people use. */
 const disruptions: ReadonlyMap<string, string> = new Map([
   ['PreemptionByScheduler', 'Preempted'],
   ['EvictionByEvictionAPI', 'Evicted'],
   ['DeletionByTaintManager', 'Evicted'],
-  ['DeletionByPodGC', 'node does not exist'],
+  ['DeletionByPodGC', missingNodeCause],
 ]);
 
 function readDisruption(pod: KubeMap): PodFacts['disruption'] {

@@ -3,7 +3,7 @@
 import { hourMs, minuteMs, secondMs } from '../../base/text/quantities.js';
 import { explainAwaitedScheduler, isDefaultScheduler } from '../objects/awaited-scheduler.js';
 import type { EventFacts } from './event-facts.js';
-import type { ContainerExit, ContainerFacts, PodFacts } from './pod-facts.js';
+import { type ContainerExit, type ContainerFacts, missingNodeCause, type PodFacts } from './pod-facts.js';
 import { findProbeKill, isAboutContainer } from './probe-kill.js';
 
 export interface Cause {
@@ -71,6 +71,13 @@ export function explainDisruption(
 ): Trouble | undefined {
   return disruption && { severity, cause: disruption.reason, detail: disruption.message };
 }
+
+export const explainMissingNode = ({ node }: PodFacts): Trouble => ({
+  severity: 'warning',
+  cause: missingNodeCause,
+  brief: `node ${node} does not exist`,
+  detail: `No kubelet will start the pod. Correct its spec.nodeName, or join ${node} to the cluster.`,
+});
 
 export const isOverdue = (sinceMs: number | undefined, nowMs: number): boolean =>
   nowMs - (sinceMs ?? nowMs) > graceMs;

@@ -1,8 +1,8 @@
 import { mapInSteps, type Steps, visitInSteps } from '../../base/steps.js';
 import { type PodHealth, ratePod } from '../objects/tables/pods.js';
-import type { PodStage } from './pod-facts.js';
+import { isUnreported, type PodStage } from './pod-facts.js';
 import type { PodSet } from './pod-set.js';
-import { explainPod, type Trouble, type Wait } from './pod-trouble.js';
+import { explainMissingNode, explainPod, type Trouble, type Wait } from './pod-trouble.js';
 import { isOutdated, type Rollout } from './rollout.js';
 import type { TailedPod, TailModel } from './tail-model.js';
 
@@ -27,7 +27,8 @@ function viewPod(facts: TailedPod, isOld: boolean, model: TailModel, nowMs: numb
     stage === 'ready' && containers.length === 0
       ? []
       : [...model.findEvents('Pod', facts), ...model.findReboots(facts.node)];
-  const cause = explainPod(facts, events, nowMs);
+  const lacksNode = isUnreported(facts) && model.missingNodes.has(facts.node);
+  const cause = lacksNode ? explainMissingNode(facts) : explainPod(facts, events, nowMs);
   return {
     facts,
     stage,

@@ -9,7 +9,7 @@ import { readStoredObject } from '../objects/read-stored-object.js';
 import { readLabels, type Selector } from '../objects/selectors.js';
 import { type EventFacts, eventFields, objectId, readEvent } from './event-facts.js';
 import { type ObjectFacts, objectFields, readOwner, timeAt } from './object-facts.js';
-import { type Milestone, milestones, type PodFacts, podFields, readPod } from './pod-facts.js';
+import { isUnreported, type Milestone, milestones, type PodFacts, podFields, readPod } from './pod-facts.js';
 import { PodSets } from './pod-set.js';
 import { recentMs } from './pod-trouble.js';
 import { confirmScaler, type Scaling } from './scaling.js';
@@ -74,6 +74,10 @@ export class TailModel {
   readonly workloads = new Map<string, WorkloadFacts>();
   /** The latest pods that were evicted or preempted, and then deleted. */
   gonePods: readonly GonePod[] = [];
+  /** The pods that have a node, and that no kubelet has reported. */
+  readonly unreportedPods = new Set<TailedPod>();
+  /** The nodes of these pods that are proven not to exist. */
+  missingNodes: ReadonlySet<string> = new Set();
   /** True during the read. The pods of any workload may then be incomplete. */
   isPartial = false;
   readonly #events = new Map<string, EventFacts>();
@@ -195,6 +199,9 @@ export class TailModel {
         });
         this.pods.set(key, pod);
         this.podSets.add(pod);
+        if (isUnreported(pod)) {
+          this.unreportedPods.add(pod);
+        }
       } else {
         const facts = readWorkload(base, kind.kind, tree);
         this.#noteScaling(facts, earlier, receivedMs);
@@ -257,6 +264,7 @@ export class TailModel {
     const pod = this.pods.get(key);
     if (pod !== undefined) {
       this.podSets.delete(pod);
+      this.unreportedPods.delete(pod);
     }
     const event = this.#events.get(key);
     if (event !== undefined) {

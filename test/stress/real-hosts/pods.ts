@@ -79,7 +79,7 @@ test('the pod tail agrees with kubectl on a real kubeadm master', async (t) => {
   await t.test('for every pod', async (st) => st.diagnostic(`${await compareAll(host)} pods`));
 
   await t.test('and names the causes that no event has', async () => {
-    await see('pods bound-to-nothing', /Pending .* waits for node m9/u);
+    await see('pods bound-to-nothing', /Pending .* node m9 does not exist/u);
     await see('pods init-hangs', /Init:0\/1 .* wait-for-db still runs/u);
     await see('pods exits-zero', /exit 0/u);
     // The kubelet has not throttled the events of a new pod.

@@ -29,6 +29,7 @@ export class FakeObjects implements ObjectSource {
   readonly values = new Map<string, Uint8Array>();
   nowMs: number;
   failure: EtcdError | undefined;
+  countFailure: EtcdError | undefined;
   readonly historyListeners = new Set<(found: Discontinuity) => void>();
   #watches: Watch[] = [];
 
@@ -82,8 +83,12 @@ export class FakeObjects implements ObjectSource {
     };
   }
 
-  async count(): Promise<number> {
-    return this.values.size;
+  async count(range: ObjectRange): Promise<number> {
+    if (this.countFailure !== undefined) {
+      throw this.countFailure;
+    }
+    const { from, to } = keysOf(this.root, range);
+    return this.list().filter(({ key }) => key >= from && key < to).length;
   }
 
   watch(range: ObjectRange, _: number, listener: Watch['listener'], signal: AbortSignal): void {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { rowText } from '../../../../source/base/text/rows.js';
 import { podJson } from '../../../../source/commands/kube/watch/json.js';
+import { EtcdError } from '../../../../source/etcd/client/errors.js';
 import { summariseObject } from '../../../../source/keyspace/history/summarise-object.js';
 import { describeValue } from '../../../../source/kubernetes/codec/describe.js';
 import type { FieldSelection } from '../../../../source/kubernetes/codec/field-selection.js';
@@ -10,6 +11,7 @@ import { builtInKinds } from '../../../../source/kubernetes/objects/built-in-kin
 import { describeObject } from '../../../../source/kubernetes/objects/describe-object.js';
 import type { StoredObject } from '../../../../source/kubernetes/objects/object-source.js';
 import { findEndPhase, podTable } from '../../../../source/kubernetes/objects/tables/pods.js';
+import type { TailFollower } from '../../../../source/kubernetes/tail/follow.js';
 import { TailSelection, type TailTarget } from '../../../../source/kubernetes/tail/selection.js';
 import { TailPicture } from '../../../../source/kubernetes/tail/tail-picture.js';
 import { readAllPods } from '../../../../source/triage/collect/kubernetes/not-ready-pods.js';
@@ -30,7 +32,7 @@ import {
   waitingStatus,
 } from '../../../support/kubernetes/workloads.js';
 import { type SeededRandom, seededRandom, testSeed } from '../../../support/seeded-random.js';
-import { FakeObjects, follow, listRows } from './fake-objects.js';
+import { FakeObjects, follow, listRows, settle } from './fake-objects.js';
 
 const nowMs = Date.UTC(2026, 10, 21, 10);
 const ago = (seconds: number): number => nowMs - seconds * 1_000;
@@ -372,8 +374,57 @@ describe('a pod that waits says so at once, and only its colour depends on the t
     });
   }
 
-  test('a pod on a missing node is a problem before Kubernetes deletes it', async () => {
+  test('a pod that no kubelet reports is a problem before Kubernetes deletes it', async () => {
     assert.match(await draw([pod(ago(30), onNode, { phase: 'Pending' })]), /▲.*Check that m9/su);
+  });
+});
+
+describe('a pod on a missing node', () => {
+  const bound = pod(ago(5), { nodeName: 'm9' }, { phase: 'Pending' });
+  const node = (name: string): StoredValue => ({ key: `/registry/minions/${name}`, value: Buffer.from('') });
+  const read = (follower: TailFollower): string =>
+    listRows(
+      new TailPicture(follower, new TailSelection([{ kind: 'Pod' }]), nowMs).layOut({
+        columns: 160,
+        rows: 30,
+      }),
+    )
+      .map(rowText)
+      .join('\n');
+
+  test('says so in the first picture', async () => {
+    assert.match(await draw([bound, node('m1'), node('m90')]), /▲.*Pending .* node m9 does not exist/su);
+  });
+
+  test('only waits if the node exists, if another etcd may have the nodes, or if they cannot be read', async () => {
+    const refusing = new FakeObjects([bound, node('m1')], nowMs);
+    refusing.countFailure = new EtcdError('permission-denied', 'Permission denied.', '');
+    for (const source of [
+      new FakeObjects([bound, node('m9')], nowMs),
+      new FakeObjects([bound], nowMs),
+      refusing,
+    ]) {
+      assert.match(read(await follow(source)), /▸.*waits for node m9/su);
+    }
+  });
+
+  test('follows its node, and the checks end with the pod', async () => {
+    const source = new FakeObjects([node('m1')], nowMs);
+    const waits: (() => void)[] = [];
+    const follower = await follow(source, waits);
+    const after = async (change: () => void): Promise<string> => {
+      change();
+      source.deliver();
+      waits.shift()?.();
+      await settle();
+      return read(follower);
+    };
+    assert.equal(waits.length, 0);
+    assert.match(await after(() => source.write(bound)), /node m9 does not exist/u);
+    assert.match(await after(() => source.write(node('m9'))), /waits for node m9/u);
+    assert.match(await after(() => source.delete(node('m9').key)), /node m9 does not exist/u);
+    await after(() => source.delete(bound.key));
+    assert.equal(waits.length, 0);
   });
 });
 
