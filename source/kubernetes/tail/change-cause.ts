@@ -32,6 +32,12 @@ export function hasPodTrouble(pod: KubeMap): boolean {
 const nameDisruption = ({ disruption }: PodFacts): string =>
   disruption?.reason.replace(/^[A-Z][a-z]+$/u, (word) => word.toLowerCase()) ?? '';
 
+/** Says why Kubernetes ended a pod that is deleted now. Empty for a usual deletion, and for a pod that had done its work. */
+export function explainRemoval(pod: KubeMap): string {
+  const facts = readFacts(pod);
+  return facts.disruption?.isAfterSuccess ? '' : nameDisruption(facts);
+}
+
 function findMessage({ disruption, unscheduled, containers }: PodFacts): string {
   const waiting = containers.find(
     (each) => each.waiting && each.waiting.reason !== 'CrashLoopBackOff',
@@ -77,7 +83,7 @@ export function findChangeCause(
   const message = findMessage(pod);
   return {
     crash: crashes.find((text) => text !== '') ?? '',
-    disruption: old !== undefined && old.disruption === undefined ? nameDisruption(pod) : '',
+    disruption: old?.disruption === undefined ? nameDisruption(pod) : '',
     message: old !== undefined && findMessage(old) === message ? '' : message,
   };
 }

@@ -48,6 +48,12 @@ export type StartStep =
   /** `node`: the pod came with the name of its node, and no kubelet has reported it. */
   | { readonly step: 'node' | 'kubelet' | 'sandbox' | 'containers' | 'startup' | 'readiness' };
 
+interface Disruption extends Explanation {
+  readonly atMs: number | undefined;
+  /** True if the pod had done its work before. A drain also evicts the finished pods of Jobs. */
+  readonly isAfterSuccess: boolean;
+}
+
 export interface PodFacts extends ObjectFacts {
   readonly stage: PodStage;
   /** The columns STATUS and RESTARTS of `kubectl get pods`. */
@@ -86,7 +92,7 @@ export interface PodFacts extends ObjectFacts {
   /** The names of its containers, if some have succeeded and others still run. */
   readonly partlyDone: { readonly done: string; readonly running: string } | undefined;
   /** Why Kubernetes ended the pod: an eviction, a preemption, a deadline. */
-  readonly disruption: (Explanation & { readonly atMs: number | undefined }) | undefined;
+  readonly disruption: Disruption | undefined;
 }
 
 const statusFields = ['name', 'ready', 'started', 'restartCount', 'state', 'lastState'];
@@ -360,10 +366,28 @@ function readDisruption(pod: KubeMap): PodFacts['disruption'] {
   const atMs = readTransition(condition, 'True');
   const reason = textAt(pod, 'status', 'reason');
   if (reason !== '') {
-    return { reason, message: briefMessageAt(pod, 'status'), atMs };
+    return { reason, message: briefMessageAt(pod, 'status'), atMs, isAfterSuccess: false };
   }
   const cause = textAt(condition, 'reason');
-  return textAt(condition, 'status') === 'True'
-    ? { reason: disruptions.get(cause) ?? cause, message: briefMessageAt(condition), atMs }
-    : undefined;
+  if (textAt(condition, 'status') !== 'True') {
+    return undefined;
+  }
+  const isAfterSuccess = hasSucceededBefore(pod, atMs ?? 0);
+  return {
+    reason: disruptions.get(cause) ?? cause,
+    message: briefMessageAt(condition),
+    atMs,
+    isAfterSuccess,
+  };
+}
+
+/** An evicted pod that stops cleanly has the phase Succeeded, too, but only afterwards. */
+function hasSucceededBefore(pod: KubeMap, atMs: number): boolean {
+  return (
+    textAt(pod, 'status', 'phase') === 'Succeeded' &&
+    textAt(pod, 'spec', 'restartPolicy') !== 'Always' &&
+    listAt(pod, 'status', 'containerStatuses').every(
+      (each) => (timeAt(each, 'state', 'terminated', 'finishedAt') ?? atMs) < atMs,
+    )
+  );
 }

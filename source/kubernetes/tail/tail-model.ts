@@ -216,7 +216,7 @@ export class TailModel {
   delete(kind: ObjectKind, key: string, receivedMs: number): void {
     const pod = this.pods.get(key);
     // Nothing is new about the clean-up of a pod that failed earlier.
-    if (pod?.disruption !== undefined && receivedMs - (pod.disruption.atMs ?? 0) < recentMs) {
+    if (pod?.disruption?.isAfterSuccess === false && receivedMs - (pod.disruption.atMs ?? 0) < recentMs) {
       this.gonePods = [...this.gonePods.slice(1 - gonePodsMax), { ...pod, goneMs: receivedMs }];
     }
     this.#scalings.delete(key);

@@ -132,16 +132,17 @@ const turnDetails = /(?<=^restarts) .*| at \d\d:\d\d:\d\d/gmu;
 
 /** Pods share a line only for trouble, because a rollout is read pod by pod. Undefined for a change that is never folded. */
 function identifyRepeat(change: LoggedChange, isSummary: boolean): string | undefined {
-  if (isSummary && change.isReplayed === true && change.type !== 'updated' && change.key.includes('/pods/')) {
-    return `${change.type} ${maskPodSuffix(change.key)}`;
+  const isPod = change.key.includes('/pods/');
+  const words = change.type === 'created' ? undefined : describeForRow(change);
+  const isEvicted = words?.parts[0] === 'evicted';
+  if (change.type !== 'updated') {
+    const isFolded = isPod && (isEvicted || (isSummary && change.isReplayed === true));
+    return isFolded ? `${change.type} ${isEvicted} ${maskPodSuffix(change.key)}` : undefined;
   }
-  const words = change.type === 'updated' ? describeForRow(change) : undefined;
   if (words === undefined) {
     return undefined;
   }
-  const isFailing =
-    change.key.includes('/pods/') &&
-    (words.ratings?.includes('critical') === true || words.parts[0] === 'evicted');
+  const isFailing = isPod && (isEvicted || words.ratings?.includes('critical') === true);
   const text = words.parts.join('\n').replace(turnDetails, '');
   return `${isFailing ? maskPodSuffix(change.key) : change.key}\n${words.writer}\n${text}`;
 }

@@ -3,7 +3,7 @@
 import { CredentialMasker } from '../../../base/credentials/masker.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { describeValue, type KubeObject } from '../../../kubernetes/codec/describe.js';
-import { findChangeCause } from '../../../kubernetes/tail/change-cause.js';
+import { explainRemoval, findChangeCause } from '../../../kubernetes/tail/change-cause.js';
 import { readWriteTime } from '../../history/log/write-time.js';
 import { type PhraseRatings, summariseObject } from '../../history/summarise-object.js';
 import { describeMaskedChange } from '../describe-change.js';
@@ -52,19 +52,45 @@ function explainUpdate(change: LoggedChange, words: ChangeWords | undefined): Ch
   return after?.objectKind === 'Pod' && known !== undefined ? addCause(change, after, known) : known;
 }
 
+/** The row of an eviction soon scrolls away, so the deletion of the pod repeats the cause. */
+function explainDeletion(change: LoggedChange, words: ChangeWords | undefined): ChangeWords | undefined {
+  const before = readObject(change.before);
+  const cause = before?.objectKind === 'Pod' ? explainRemoval(before.tree) : '';
+  if (words === undefined || cause === '') {
+    return words;
+  }
+  return {
+    ...words,
+    parts: [safeText(cause), ...words.parts],
+    ratings: ['warning', ...(words.ratings ?? [])],
+  };
+}
+
 /** By the description of a change, which the log keeps as long as the change. */
 const explained = new WeakMap<object, ChangeWords | undefined>();
+
+/** A search for the bytes spares the decoding of a pod that was simply deleted. */
+const mentionsDisruption = (value: Uint8Array | undefined): boolean =>
+  value !== undefined &&
+  Buffer.from(value.buffer, value.byteOffset, value.length).includes('DisruptionTarget');
+
+function mayHaveCause(change: LoggedChange, words: ChangeWords | undefined): boolean {
+  if (change.type === 'deleted') {
+    return mentionsDisruption(change.before);
+  }
+  const isCalm =
+    words !== undefined && !words.ratings?.some((each) => each === 'critical' || each === 'warning');
+  return change.type === 'updated' && !isCalm && mayBeInScope(change.key, {});
+}
 
 export function describeForRow(change: LoggedChange): ChangeWords | undefined {
   const words = describeMaskedChange(change);
   const { masked } = change.notes;
-  const isCalm =
-    words !== undefined && !words.ratings?.some((each) => each === 'critical' || each === 'warning');
-  if (masked === undefined || isCalm || change.type !== 'updated' || !mayBeInScope(change.key, {})) {
+  if (masked === undefined || !mayHaveCause(change, words)) {
     return words;
   }
   if (!explained.has(masked)) {
-    explained.set(masked, explainUpdate(change, words));
+    explained.set(masked, (change.type === 'deleted' ? explainDeletion : explainUpdate)(change, words));
   }
   return explained.get(masked);
 }

@@ -150,4 +150,21 @@ test('a drain is one row for each workload, which says evicted', () => {
   const text = draw(drain, 9).join('\n');
   assert.match(text, /^~ web-a1-\* ×2 evicted.*\n~ db-b2-z evicted.*$/u);
   assert.doesNotMatch(text, /DisruptionTarget/u);
+
+  const evicted = (name: string) => replica(name, startMs, { ...readyStatus(startMs), conditions });
+  assert.match(
+    draw(
+      [past(undefined, evicted('web-a1-x'))].map((each) => ({ ...each, type: 'updated' })),
+      9,
+    ).join(),
+    /web-a1-x evicted/u,
+  );
+  const deletions = [evicted('web-a1-x'), ready('web-a1-scaled'), evicted('web-a1-y')].map((pod) => {
+    const { isReplayed: _, ...live } = past(pod, undefined);
+    return live;
+  });
+  assert.match(
+    draw(deletions, 9).join('\n'),
+    /^− web-a1-scaled deleted · status.*\n− web-a1-\* ×2 .*evicted.*$/u,
+  );
 });

@@ -544,3 +544,33 @@ test('a part of a name selects pods and workloads without pods, and --exclude le
   assert.deepEqual(await select({ name: '', isPart: true }, 'canary', 'hook'), ['cart-a1-x', 'web-a1-x']);
   assert.equal(await select({}, 'shop/'), undefined);
 });
+
+test('a drain leaves a line for the pods that it stops, and none for a pod that had finished', async () => {
+  for (const [restartPolicy, finishedMs, isEvicted] of [
+    ['Never', ago(600), false],
+    ['Never', ago(4), true],
+    // The clock of the node is behind.
+    ['Always', ago(7), true],
+  ] as const) {
+    const stored = pod(
+      ago(900),
+      { nodeName: 'm1', restartPolicy },
+      {
+        phase: 'Succeeded',
+        conditions: [condition('DisruptionTarget', 'True', ago(5), { reason: 'EvictionByEvictionAPI' })],
+        containerStatuses: [
+          { name: 'app', state: { terminated: { reason: 'Completed', finishedAt: stamp(finishedMs) } } },
+        ],
+      },
+    );
+    const source = new FakeObjects([stored], nowMs);
+    const follower = await follow(source);
+    source.delete(stored.key);
+    source.deliver();
+    const picture = new TailPicture(follower, new TailSelection([{ kind: 'Pod' }]), nowMs);
+    const text = listRows(picture.layOut({ columns: 120, rows: 30 }))
+      .map(rowText)
+      .join('\n');
+    assert.equal(/web +gone .*Evicted/u.test(text), isEvicted, text);
+  }
+});
