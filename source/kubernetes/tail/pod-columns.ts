@@ -10,7 +10,7 @@ import type { PodFacts } from './pod-facts.js';
 import type { Trouble } from './pod-trouble.js';
 import type { PodView } from './pod-view.js';
 import type { WorkloadView } from './workload-view.js';
-import { areOutdated, formatRange, nameNodeSet, namePods } from './workload-words.js';
+import { areOutdated, formatRange, nameFold, nameNodeSet } from './workload-words.js';
 
 /** The subject of a line: one pod, or pods that fail alike. */
 export interface LinePods {
@@ -63,16 +63,14 @@ export const ranks = {
 const dim = (text: string): Row => [span(text, 'dim')];
 
 export const podIndent = '  ';
-const nameWidth = { least: 14, readable: 22 };
+const nameWidth = { least: 14, readable: 22, list: 30 };
 
 /** The usual statuses fit, so that the columns do not move during a rollout. */
 const statusWidth = 'ContainerCreating'.length;
 
 const nameColumn = defineColumn({
   heading: dim('NAME'),
-  draw: (_, { view, pods }) => [
-    span(podIndent + (view.workload === undefined ? listPodNames(pods) : namePods(pods))),
-  ],
+  draw: (_, { view, pods }) => [span(podIndent + nameFold(view, pods, nameWidth.list))],
   claim: (widest, { total, headWidth, hasPods }) => {
     const ofPods = Math.max(widest, podIndent.length + 'NAME'.length);
     const ofWorkloads = Math.min(headWidth, Math.floor(total / (hasPods ? 3 : 2)));
@@ -133,26 +131,6 @@ export const podColumns: readonly PodColumn[] = [
 
 const findExtreme = (values: ReadonlySet<number>, choose: (one: number, other: number) => number): number =>
   values.values().reduce((one, other) => choose(one, other));
-
-const namedPodsMax = 12;
-const namesWidthMax = 30;
-
-/** Pods without a workload have only their names to say what they are: `scheduler, controller-manager`. */
-function listPodNames(pods: readonly PodView[]): string {
-  if (pods.length === 1 || pods.length > namedPodsMax) {
-    return namePods(pods);
-  }
-  const shortNames = pods.map(({ facts: { name, node, owner } }) =>
-    owner?.kind === 'Node' && name.endsWith(`-${node}`)
-      ? name.slice(0, -node.length - 1).replace(/^kube-/u, '')
-      : name,
-  );
-  const names = [...new Set(shortNames)];
-  const texts = names.map(
-    (_, left) => names.slice(0, names.length - left).join(', ') + (left === 0 ? '' : ` +${left}`),
-  );
-  return safeText(texts.find((text) => text.length <= namesWidthMax) ?? namePods(pods));
-}
 
 const nodeWidthMax = 24;
 

@@ -35,6 +35,7 @@ import {
   type Fold,
   foldTroubles,
   listFolds,
+  listPodNames,
   nameWorkload,
   stateSign,
   sumUpPods,
@@ -234,6 +235,12 @@ function drawNameAndProgress(view: WorkloadView, { widths: [name = 0] }: Columns
   return [stateSign(view.state), span(' '), ...padRow(named, name), gap, progress];
 }
 
+/** Static and standalone pods have no version in common. Their names take its place while they are healthy. */
+function drawPodNames(view: WorkloadView, room: number): Row {
+  const names = isQuiet(view) ? listPodNames(view.pods, room - rowWidth([gap])) : '';
+  return names === '' ? [] : [span(names, 'dim')];
+}
+
 /** The news are in the last column. A change that does not fit there gets a line of its own. */
 function drawHead(view: WorkloadView, columns: Columns, nowMs: number, isAlone = false): readonly TailLine[] {
   const { id, replicas, newReady, rollout } = view;
@@ -245,7 +252,7 @@ function drawHead(view: WorkloadView, columns: Columns, nowMs: number, isAlone =
   const padded = padRow(start, measureColumns(columns));
   const room = columns.isStacked ? 0 : total - rowWidth(padded);
   const isChange = rollout?.previous !== undefined || view.scaling?.change !== undefined;
-  const all = listNews(view, nowMs, isAlone);
+  const all = view.workload === undefined ? drawPodNames(view, room) : listNews(view, nowMs, isAlone);
   // The image alone is no news, so it is left out where it would be cut.
   const isKept = isChange || isAlone;
   const news = all

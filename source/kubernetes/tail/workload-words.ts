@@ -1,6 +1,7 @@
 /** The phrases of the tail, for screens and for appended lines. */
 
 import { filterInSteps, groupInSteps, mapInSteps, type Steps, sortInSteps } from '../../base/steps.js';
+import { cellWidth } from '../../base/text/cells.js';
 import {
   duration,
   formatAge,
@@ -224,6 +225,28 @@ export function describeFold({ trouble, pods }: Fold): string {
     ...(pods[0]?.hasLeft ? [leftWords] : []),
   ].join(', ');
   return `${stateSign(trouble.severity).text} ${text}`;
+}
+
+const listedPodsMax = 60;
+
+/** `controller-manager, scheduler`, or `apiserver, etcd +2` in fewer cells. Empty if no name fits, or there are too many. */
+export function listPodNames(pods: readonly PodView[], width: number): string {
+  const shortNames = (pods.length > listedPodsMax ? [] : pods).map(({ facts: { name, node, owner } }) =>
+    owner?.kind === 'Node' && name.endsWith(`-${node}`)
+      ? name.slice(0, -node.length - 1).replace(/^kube-/u, '')
+      : name,
+  );
+  const names = [...new Set(shortNames)].sort().map((name) => safeText(name));
+  const texts = names.map(
+    (_, left) => names.slice(0, names.length - left).join(', ') + (left === 0 ? '' : ` +${left}`),
+  );
+  return texts.find((text) => cellWidth(text) <= width) ?? '';
+}
+
+/** Pods without a workload have only their names to say what they are. */
+export function nameFold({ workload }: WorkloadView, pods: readonly PodView[], width: number): string {
+  const names = workload === undefined && pods.length > 1 ? listPodNames(pods, width) : '';
+  return names || namePods(pods);
 }
 
 export const namePods = (pods: readonly PodView[]): string =>

@@ -17,6 +17,7 @@ import {
   describeScaling,
   describeVersion,
   listFolds,
+  nameFold,
   nameNodes,
   namePods,
   nameWorkload,
@@ -38,6 +39,8 @@ interface Printed {
 
 /** More pods that become ready at once are only counted. */
 const readyPodsMax = 3;
+
+const namesWidthMax = 80;
 
 /** Appends what differs from the last picture, as lines of text or of JSON. */
 export class TailJournal {
@@ -181,7 +184,7 @@ function describeNews(
     ...[
       ...folds.map((fold) =>
         joinParts(
-          fold.pods.length === 0 ? '' : namePods(fold.pods),
+          fold.pods.length === 0 ? '' : nameFold(view, fold.pods, namesWidthMax),
           `${describeFold(fold)}${areOutdated(fold.pods) ? ' (old)' : ''}`,
           nameNodes(fold.pods),
           safeText(fold.trouble.detail),

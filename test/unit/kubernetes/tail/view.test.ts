@@ -495,6 +495,19 @@ describe('the rows of a master', () => {
     assert.match(await draw(staticPods), /controller-manager, scheduler +Running .*exit 1/u);
   });
 
+  test('name the static pods that are healthy', async () => {
+    const healthy = ['etcd', 'kube-apiserver', 'kube-scheduler'].flatMap((name) =>
+      ['m1', 'm2'].map((nodeName) =>
+        storeObject('Pod', `${name}-${nodeName}`, longAgo, ownedBy('Node', nodeName), {
+          spec: { nodeName },
+          status: readyStatus(longAgo),
+        }),
+      ),
+    );
+    assert.match(await draw([...healthy, ...jobs]), /static pods +6\/6 ready +apiserver, etcd, scheduler$/mu);
+    assert.match(await draw([...healthy, ...jobs], 76), /6\/6 ready +apiserver.* \+\d$/mu);
+  });
+
   test('have one line for the Jobs of a CronJob that have succeeded', async () => {
     const text = await draw([...staticPods, ...jobs]);
     assert.deepEqual(text.match(/billing-\d/gu)?.toSorted(), ['billing-1', 'billing-3']);
