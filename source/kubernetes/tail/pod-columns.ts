@@ -71,13 +71,12 @@ const statusWidth = 'ContainerCreating'.length;
 const nameColumn = defineColumn({
   heading: dim('NAME'),
   draw: (_, { view, pods }) => [span(podIndent + nameFold(view, pods, nameWidth.list))],
-  claim: (widest, { total, headWidth, hasPods }) => {
-    const ofPods = Math.max(widest, podIndent.length + 'NAME'.length);
-    const ofWorkloads = Math.min(headWidth, Math.floor(total / (hasPods ? 3 : 2)));
+  claim: (ofPods, { total, headWidth, hasPods }) => {
+    const least = hasPods ? Math.min(ofPods, nameWidth.least) : Math.min(headWidth, Math.floor(total / 2));
     return [
-      { width: Math.max(Math.min(ofPods, nameWidth.least), ofWorkloads), rank: requiredRank },
-      { width: Math.min(ofPods, nameWidth.readable), rank: ranks.readableName },
-      { width: ofPods, rank: ranks.wholeName },
+      { width: Math.max(least, 'NAME'.length), rank: requiredRank },
+      { width: Math.min(Math.max(ofPods, headWidth), nameWidth.readable), rank: ranks.readableName },
+      { width: Math.max(ofPods, Math.min(headWidth, Math.floor(total / 3))), rank: ranks.wholeName },
       { width: headWidth, rank: ranks.workloadName },
     ];
   },
@@ -106,14 +105,6 @@ export const podColumns: readonly PodColumn[] = [
   nameColumn,
   stateColumn,
   defineColumn({
-    heading: dim('LAST CRASH'),
-    pick: ({ crashMs }) => crashMs,
-    draw: (times, { nowMs }) =>
-      times.size === 0 ? [] : dim(`${formatAge(nowMs - findExtreme(times, Math.max))} ago`),
-    claim: (widest) => (widest === 0 ? [] : [{ width: 'LAST CRASH'.length, rank: ranks.crash }]),
-    note: (text, isStacked) => (isStacked ? `crashed ${text}` : text),
-  }),
-  defineColumn({
     heading: dim('SINCE'),
     pick: ({ sinceMs }) => sinceMs,
     draw: (times, { nowMs }) =>
@@ -126,6 +117,15 @@ export const podColumns: readonly PodColumn[] = [
     draw: (nodes) => dim(shortenNode(nameNodeSet(nodes))),
     claim: (widest) => [{ width: Math.max(widest, 'NODE'.length), rank: ranks.node }],
     note: (text, isStacked) => (isStacked ? `on ${text}` : ''),
+  }),
+  // It stands next to the cause, which is the cause of that crash.
+  defineColumn({
+    heading: dim('LAST CRASH'),
+    pick: ({ crashMs }) => crashMs,
+    draw: (times, { nowMs }) =>
+      times.size === 0 ? [] : dim(`${formatAge(nowMs - findExtreme(times, Math.max))} ago`),
+    claim: (widest) => (widest === 0 ? [] : [{ width: 'LAST CRASH'.length, rank: ranks.crash }]),
+    note: (text, isStacked) => (isStacked ? `crashed ${text}` : text),
   }),
 ];
 

@@ -212,7 +212,7 @@ const noteHiddenColumns = (cells: Cells, { widths, isStacked }: Columns): string
       const text = widths[at] === 0 ? rowText(cells.columns[at] ?? []) : '';
       return (text && column.note?.(text, isStacked)) || [];
     })
-    .join(' ');
+    .join(', ');
 
 /** The beginning of a message in fewer cells says nothing. */
 const messageWidthMin = 19;

@@ -446,7 +446,7 @@ describe('a pod between two restarts', () => {
   test('still fails after a back-off of five minutes', async () => {
     assert.match(
       await draw([pod(0, {}, restarted)]),
-      /✖.*Running +9 +5m11s ago .* exit 143 \(SIGTERM\), crash loop/su,
+      /✖.*Running +9 .* 5m11s ago +exit 143 \(SIGTERM\), crash loop/su,
     );
   });
 

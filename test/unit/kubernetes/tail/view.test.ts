@@ -54,7 +54,7 @@ describe('the cause of a pod', () => {
     [
       'a crash loop',
       [replica(name, earlier, crashingStatus(recently))],
-      /^✖ .*\n +web-a1-x +CrashLoopBackOff +3 +33s ago +38s +node-1 +OOMKilled, exit 137$/u,
+      /^✖ .*\n +web-a1-x +CrashLoopBackOff +3 +38s +node-1 +33s ago +OOMKilled, exit 137$/u,
     ],
     [
       'a failed init container',
