@@ -2,13 +2,14 @@
 
 import { cutMiddle, fitMiddle } from '../../base/text/cells.js';
 import { type Claim, requiredRank } from '../../base/text/fit-columns.js';
-import { formatAge } from '../../base/text/quantities.js';
+import { formatAge, formatCount } from '../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../base/text/row.js';
 import { span, spreadRow } from '../../base/text/rows.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { PodFacts } from './pod-facts.js';
 import type { Trouble } from './pod-trouble.js';
 import type { PodView } from './pod-view.js';
+import { dropPath } from './rollout.js';
 import type { WorkloadView } from './workload-view.js';
 import { areOutdated, formatRange, nameFold, nameNodeSet } from './workload-words.js';
 
@@ -58,6 +59,8 @@ export const ranks = {
   crash: 6,
   roomyCause: 7,
   workloadName: 8,
+  wholeCause: 9,
+  image: 10,
 } as const;
 
 const dim = (text: string): Row => [span(text, 'dim')];
@@ -67,6 +70,8 @@ const nameWidth = { least: 14, readable: 22, list: 30 };
 
 /** The usual statuses fit, so that the columns do not move during a rollout. */
 const statusWidth = 'ContainerCreating'.length;
+
+const imageWidthMax = 32;
 
 const nameColumn = defineColumn({
   heading: dim('NAME'),
@@ -117,6 +122,17 @@ export const podColumns: readonly PodColumn[] = [
     draw: (nodes) => dim(shortenNode(nameNodeSet(nodes))),
     claim: (widest) => [{ width: Math.max(widest, 'NODE'.length), rank: ranks.node }],
     note: (text, isStacked) => (isStacked ? `on ${text}` : ''),
+  }),
+  defineColumn({
+    heading: dim('IMAGE'),
+    pick: ({ image }) => image || undefined,
+    draw: (images) =>
+      dim(
+        images.size > 1
+          ? formatCount(images.size, 'image')
+          : cutMiddle(safeText(dropPath([...images].join())), imageWidthMax),
+      ),
+    claim: (widest) => (widest === 0 ? [] : [{ width: Math.max(widest, 'IMAGE'.length), rank: ranks.image }]),
   }),
   // It stands next to the cause, which is the cause of that crash.
   defineColumn({

@@ -5,7 +5,14 @@ import { findAwaitedScheduler } from '../objects/awaited-scheduler.js';
 import { explainEnd, isLostByRuntime } from '../objects/lost-container.js';
 import { findEndPhase, judgePod, type PodHealth, summarizePod } from '../objects/tables/pods.js';
 import { findCondition, isConditionTrue, isSet, numberAt } from '../objects/tables/read-fields.js';
-import { briefMessageAt, type ObjectFacts, type ObjectName, readOwner, timeAt } from './object-facts.js';
+import {
+  briefMessageAt,
+  type ObjectFacts,
+  type ObjectName,
+  readImages,
+  readOwner,
+  timeAt,
+} from './object-facts.js';
 
 /** `starting` has a node, and containers that do not run yet. `running` is not ready. */
 export type PodStage = 'pending' | 'starting' | 'running' | 'ready' | 'terminating' | 'succeeded' | 'failed';
@@ -67,6 +74,8 @@ export interface PodFacts extends ObjectFacts {
   /** The next step of its start. It says nothing once the pod is ready or has ended. */
   readonly awaited: StartStep;
   readonly node: string;
+  /** The image of the container that fails, or else of the first container. */
+  readonly image: string;
   /** For the mirror of a static pod: the uid of that pod, which the kubelet's events have. */
   readonly staticUid: string | undefined;
   /** The hash of its template, with which the name of its ReplicaSet or ControllerRevision ends. */
@@ -104,10 +113,9 @@ export const podFields = [
   'metadata.annotations.kubernetes',
   'spec.terminationGracePeriodSeconds',
   ...['nodeName', 'restartPolicy', 'schedulerName', 'schedulingGates'].map((name) => `spec.${name}`),
-  ...['name', 'restartPolicy', ...probeFields.map((name) => `livenessProbe.${name}`)].flatMap((name) => [
-    `spec.containers.${name}`,
-    `spec.initContainers.${name}`,
-  ]),
+  ...['name', 'image', 'restartPolicy', ...probeFields.map((name) => `livenessProbe.${name}`)].flatMap(
+    (name) => [`spec.containers.${name}`, `spec.initContainers.${name}`],
+  ),
   'status.phase',
   'status.reason',
   'status.message',
@@ -157,6 +165,7 @@ export function readPod(base: ObjectFacts, pod: KubeMap): PodFacts {
     crashMs: Math.max(0, ...troubled.map(({ exit }) => exit?.finishedMs ?? 0)) || undefined,
     awaited: readAwaited(pod, containers),
     node: textAt(pod, 'spec', 'nodeName'),
+    image: readImage(pod, troubled),
     staticUid: textAt(pod, 'metadata', 'annotations', 'kubernetes.io/config.hash') || undefined,
     templateHash: readTemplateHash(pod),
     reachedMs: {
@@ -178,6 +187,13 @@ export function readPod(base: ObjectFacts, pod: KubeMap): PodFacts {
     partlyDone: readPartlyDone(containers),
     disruption: readDisruption(pod),
   };
+}
+
+function readImage(pod: KubeMap, troubled: readonly ContainerFacts[]): string {
+  const failing = troubled.find(({ hasRecovered }) => !hasRecovered);
+  return failing === undefined
+    ? textAt(listAt(pod, 'spec', 'containers')[0], 'image')
+    : (readImages(pod).get(failing.name) ?? '');
 }
 
 export const isUnreported = ({ stage, awaited }: PodFacts): boolean =>

@@ -137,12 +137,17 @@ export function* planColumns(
     claims.push(column.claim(yield* measure(lines, 0, ({ columns }) => rowWidth(columns[at] ?? [])), list));
   }
   const longest = yield* measure(lines, causeWidth.min, ({ cause }) => cellWidth(cause.text));
+  const whole = yield* measure(lines, 0, ({ cause, message }) => cellWidth(cause.text || message));
+  const hasNews =
+    lines.length === 0 ||
+    (yield* hasAny(({ cause, message, times }) => cause.text !== '' || message !== '' || times.length > 0));
   const withCause = [
     ...claims,
     [
       { width: causeWidth.min, rank: requiredRank },
       { width: Math.min(longest, causeWidth.roomy), rank: ranks.cause },
-      { width: causeWidth.roomy, rank: ranks.roomyCause },
+      { width: hasNews ? causeWidth.roomy : 0, rank: ranks.roomyCause },
+      { width: whole, rank: ranks.wholeCause },
     ],
   ];
   // The sign of a workload comes before the first column.

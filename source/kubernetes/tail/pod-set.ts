@@ -43,8 +43,13 @@ export class PodSets<Pod extends PodFacts> {
       set = { sample: pod, calm: new Map(), others: new Map(), calmVersion: 0 };
       this.#sets.set(id, set);
     }
-    const { namespace, owner, labels } = set.sample;
-    Object.assign(pod, { namespace, owner, labels: areEqual(labels, pod.labels) ? labels : pod.labels });
+    const { namespace, owner, labels, image } = set.sample;
+    Object.assign(pod, {
+      namespace,
+      owner,
+      image: image === pod.image ? image : pod.image,
+      labels: areEqual(labels, pod.labels) ? labels : pod.labels,
+    });
     if (isCalm(pod)) {
       set.calm.set(pod.key, pod);
       set.calmVersion += 1;

@@ -67,7 +67,9 @@ function splitImage(image: string): { readonly repository: string; readonly vers
   return { repository, version: tag ?? digest ?? 'latest' };
 }
 
-const dropPath = (image: string): string => image.replace(/^.*\//su, '').replace(/(@\w+:\w{7})\w+$/u, '$1');
+/** `web:1.5.0` of `registry.acme.io/shop/web:1.5.0`. A digest keeps its beginning. */
+export const dropPath = (image: string): string =>
+  image.replace(/^.*\//su, '').replace(/(@\w+:\w{7})\w+$/u, '$1');
 
 /** Returns the shortest forms that tell two images apart. */
 function contrastImages(from: string, to: string): readonly string[] {

@@ -516,6 +516,56 @@ describe('the columns', () => {
     }
   });
 
+  const withProxy = (status: PlainObject, image = 'https://ann:Otter4711x@acme.io/mesh/proxy:2.1') =>
+    pod(
+      ago(900),
+      {
+        nodeName: 'm1',
+        containers: [
+          { name: 'app', image: 'acme.io:5000/web:1.5' },
+          { name: 'proxy', image },
+        ],
+      },
+      status,
+    );
+  const proxyCrashes = {
+    ...crashingStatus(ago(60)),
+    containerStatuses: [
+      { name: 'app', ready: true },
+      {
+        name: 'proxy',
+        restartCount: 2,
+        state: {
+          terminated: {
+            reason: 'ContainerCannotRunWithItsSeccompProfile',
+            exitCode: 128,
+            finishedAt: stamp(ago(9)),
+          },
+        },
+      },
+    ],
+  };
+
+  test('have the image of the container that fails, or else of the first, without its registry', async () => {
+    assert.match(await draw([withProxy(readyStatus(ago(900)))], 116), /IMAGE.* m1 +web:1\.5$/su);
+    const text = await draw([withProxy(proxyCrashes)], 200);
+    assert.match(text, / m1 +proxy:2\.1 +9s ago/u);
+    assert.doesNotMatch(text, /Otter/u);
+    assert.match(await draw([withProxy(proxyCrashes, 'a\x1b[2J:1')], 200), / a\\x1b\[2J:1 /u);
+  });
+
+  test('give up the image before any other column, and before a word of the cause', async () => {
+    const seen = new Set<boolean>();
+    for (let columns = 60; columns <= 200; columns += 1) {
+      const text = await draw([withProxy(proxyCrashes)], columns, 3);
+      seen.add(text.includes('IMAGE'));
+      if (text.includes('IMAGE')) {
+        assert.match(text, /SINCE +NODE +IMAGE +LAST CRASH.*Profile, exit 128 in proxy/su, text);
+      }
+    }
+    assert.equal(seen.size, 2);
+  });
+
   test('have the pods as the only source of the counts', async () => {
     const pods = [
       replica('web-a1-x', 0, crashingStatus(0)),
