@@ -26,7 +26,8 @@ const readFacts = (pod: KubeMap): PodFacts =>
 /** True if the pod has failed, was evicted or cannot be scheduled, or if a container has crashed or cannot start. */
 export function hasPodTrouble(pod: KubeMap): boolean {
   const { stage, containers, disruption, unscheduled } = readFacts(pod);
-  return stage === 'failed' || containers.length > 0 || (disruption ?? unscheduled) !== undefined;
+  const isDisrupted = disruption !== undefined && !disruption.isAfterSuccess;
+  return stage === 'failed' || containers.length > 0 || isDisrupted || unscheduled !== undefined;
 }
 
 const nameDisruption = ({ disruption }: PodFacts): string =>

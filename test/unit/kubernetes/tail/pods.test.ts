@@ -11,6 +11,7 @@ import { builtInKinds } from '../../../../source/kubernetes/objects/built-in-kin
 import { describeObject } from '../../../../source/kubernetes/objects/describe-object.js';
 import type { StoredObject } from '../../../../source/kubernetes/objects/object-source.js';
 import { findEndPhase, podTable } from '../../../../source/kubernetes/objects/tables/pods.js';
+import { hasPodTrouble } from '../../../../source/kubernetes/tail/change-cause.js';
 import type { TailFollower } from '../../../../source/kubernetes/tail/follow.js';
 import { TailSelection, type TailTarget } from '../../../../source/kubernetes/tail/selection.js';
 import { TailPicture } from '../../../../source/kubernetes/tail/tail-picture.js';
@@ -622,5 +623,7 @@ test('a drain leaves a line for the pods that it stops, and none for a pod that 
       .map(rowText)
       .join('\n');
     assert.equal(/web +gone .*Evicted/u.test(text), isEvicted, text);
+    const whole = describeValue(stored.value);
+    assert.equal(whole.kind === 'object' && hasPodTrouble(whole.tree), isEvicted);
   }
 });
