@@ -137,3 +137,53 @@ describe('the mouse', () => {
     });
   });
 });
+
+describe('a click that opens', () => {
+  const keys = { '/app/a': '1', '/app/password': 'Otter4711x', '/config/inside': '2', '/other/a': '3' };
+  const withKeys = (use: (screen: Screen) => Promise<void>) =>
+    withScreen({ client: new FakeClient({ ...demoCluster, keys }).up(), columns: 80, rows: 24 }, use);
+
+  async function clickOn(screen: Screen, text: string): Promise<void> {
+    await screen.click(...cellOf(screen, text));
+    await screen.advance(1_000);
+  }
+
+  test('is the second click on a directory or a key', () =>
+    withKeys(async (screen) => {
+      await clickOn(screen, 'config/');
+      assert.match(screen.frame, /❯▸ \/config\//u);
+      await clickOn(screen, 'config/');
+      await clickOn(screen, 'inside');
+      assert.match(screen.frame, /❯ +inside/u);
+      await clickOn(screen, 'inside');
+      assert.match(screen.frame, /Value ─ \/config\/inside/u);
+    }));
+
+  test('is the first click on the sign of a directory, also next to marks', () =>
+    withKeys(async (screen) => {
+      await clickOn(screen, '▸ /other/');
+      assert.match(screen.frame, /❯▾ \/other\//u);
+      await screen.press('space', 'home');
+      await clickOn(screen, '▾ /other/');
+      assert.match(screen.frame, /❯✔ ▸ \/other\//u);
+    }));
+
+  test('shows no credential in a value that was not opened', () =>
+    withKeys(async (screen) => {
+      await clickOn(screen, '▸ /app/');
+      await clickOn(screen, 'password');
+      await clickOn(screen, '2:Value');
+      await clickOn(screen, '••••');
+      await clickOn(screen, '••••');
+      assert.doesNotMatch(screen.frame, /Otter/u);
+    }));
+
+  test('works in the other lists', () =>
+    withKeys(async (screen) => {
+      await screen.press('4');
+      await clickOn(screen, 'm3    follower');
+      assert.equal(screen.inspector.runtime.getState().members.showsDetails, false);
+      await clickOn(screen, 'm3    follower');
+      assert.equal(screen.inspector.runtime.getState().members.showsDetails, true);
+    }));
+});

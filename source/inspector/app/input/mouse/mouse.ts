@@ -9,6 +9,7 @@ import { findTitleDirectory } from '../../../keys/view/title.js';
 import { clickOverview } from '../../../overview/view/cursor.js';
 import type { PaneId } from '../../../state/intent.js';
 import { splitRange } from '../../../ui/settings.js';
+import { isListing } from '../../../value/state.js';
 import { findDialogHost } from '../../layout/dialogs.js';
 import { isOnSplit, isTooSmall, type Placement, placementsFor } from '../../layout/layout.js';
 import { contentOf, panes } from '../../layout/panes.js';
@@ -18,7 +19,7 @@ import type { Runtime } from '../../runtime.js';
 import { nameCluster } from '../../screen/status-name.js';
 import { selectStatus, statusRows } from '../../screen/status-rows.js';
 import { numberedBindings } from '../bindings.js';
-import { handleKey, runPaneBinding } from '../keyboard.js';
+import { handleKey, isTyping, runPaneBinding } from '../keyboard.js';
 import { findPendingView } from '../pending-view.js';
 import type { MouseReport } from './reports.js';
 
@@ -100,6 +101,38 @@ function selectLine(target: Target, placement: Placement, wanted: number): void 
   }
 }
 
+/** The border and the cursor come before the text of a line. */
+const textStart = 2;
+
+/** Returns the key that opens or closes a directory of Keys, if the column has its sign or the blank after it. */
+function findSignKey({ row }: PaneLine, column: number): string | undefined {
+  const [start = '', sign] = /^[ ✔·]*([▸▾]) /u.exec(rowText(row)) ?? [];
+  if (sign === undefined || ![1, 2].includes(start.length - column)) {
+    return undefined;
+  }
+  return sign === '▸' ? 'right' : 'left';
+}
+
+/** In the text of a value, return shows credentials, which a stray click must not do. */
+const opensRows = ({ value }: AppState, pane: PaneId): boolean => pane !== 'value' || isListing(value);
+
+/** Selects a line. A click on the selected line, or on the sign of a directory, opens it. */
+function clickLine(target: Target, placement: Placement, index: number, column: number): void {
+  const { pane } = placement;
+  const before = target.getState();
+  const line = linesOf(before, placement)[index];
+  if (line?.selected === true && isTyping(before)) {
+    dispatchAll(target, handleKey(before, createPress('return')));
+  }
+  selectLine(target, placement, index);
+  const signKey = line && pane === 'keys' ? findSignKey(line, column - textStart) : undefined;
+  if (signKey !== undefined) {
+    pressInPane(target, pane, signKey);
+  } else if (line?.selected === true && opensRows(before, pane)) {
+    pressInPane(target, pane, 'return');
+  }
+}
+
 function focusPane(target: Target, pane: PaneId): void {
   if (target.getState().ui.focus !== pane) {
     target.dispatch({ to: 'ui', event: { type: 'focus', pane } });
@@ -171,7 +204,7 @@ function click(target: Target, report: MouseReport): void {
       target.dispatch({ to: 'overview', event });
     }
   } else if (line >= 0 && line < paneRoom(placement).rows) {
-    selectLine(target, placement, line);
+    clickLine(target, placement, line, report.column - placement.left);
   }
 }
 
@@ -194,8 +227,8 @@ function moveSplit({ ui }: AppState, column: number): AppEvent {
 }
 
 /**
- * Handles a mouse event. A click focuses a pane and selects a line of it, or follows the selected one of the overview. The wheel scrolls the pane under
- * the pointer.
+ * Handles a mouse event. A click focuses a pane and selects a line of it, and a second click opens that line. The
+ * wheel scrolls the pane under the pointer.
  */
 export function handleMouse(target: Target, report: MouseReport): void {
   const state = target.getState();
