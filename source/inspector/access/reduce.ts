@@ -1,5 +1,7 @@
 import type { AccessChange } from '../../actions/access/change.js';
 import type { PlanResult } from '../../actions/plans/plan.js';
+import { toBytes } from '../../base/bytes/byte-string.js';
+import { keyText } from '../../base/text/safe-text.js';
 import { noCommandFlags } from '../../messages/command-flags.js';
 import { renderText } from '../../messages/render.js';
 import { followRow, moveInList } from '../components/list-cursor.js';
@@ -48,6 +50,13 @@ export const reduceAccess: Reduce<AccessState, AccessEvent, AccessEffect> = (sta
           bypasses: event.bypasses === true,
         },
       });
+    case 'lease-wanted':
+      return read({
+        ...close(state),
+        list: { kind: 'leases', content: undefined, cursor: 0, isReading: false, soughtKey: event.key },
+      });
+    case 'lease-found':
+      return selectLease(state, event.id);
     case 'reload-wanted':
       return read(state);
     case 'leases-read':
@@ -106,12 +115,31 @@ function read(state: AccessState): AccessStep {
   }
   return step(
     { ...state, list: { ...list, isReading: true }, remark: remark?.kind === 'unread' ? undefined : remark },
-    [
-      list.kind === 'leases'
-        ? { type: 'read-leases', around: list.content?.ids[list.cursor] ?? list.gone }
-        : { type: 'read-accounts' },
-    ],
+    [chooseRead(list)],
   );
+}
+
+function chooseRead(list: AccessList): AccessEffect {
+  if (list.kind === 'users') {
+    return { type: 'read-accounts' };
+  }
+  return list.soughtKey === undefined
+    ? { type: 'read-leases', around: list.gone ?? list.content?.ids[list.cursor] }
+    : { type: 'find-lease', key: list.soughtKey };
+}
+
+/** The lease counts as gone until the list has it, so that no other lease is selected in its place. */
+function selectLease(state: AccessState, id: bigint | undefined): AccessStep {
+  const { list } = state;
+  if (list?.kind !== 'leases' || list.soughtKey === undefined) {
+    return step(state);
+  }
+  const found = { ...list, soughtKey: undefined };
+  if (id !== undefined && id !== 0n) {
+    return read({ ...state, list: { ...found, gone: id } });
+  }
+  const text = `The key ${keyText(toBytes(list.soughtKey))} ${id === undefined ? 'does not exist now' : 'has no lease'}.`;
+  return read({ ...state, list: found, remark: { kind: 'needless', text } });
 }
 
 function refreshLeases(state: AccessState, nowMs: number): AccessStep {

@@ -2,6 +2,7 @@ import type { AuthState } from '../../actions/access/accounts.js';
 import type { AccessChange } from '../../actions/access/change.js';
 import type { Role, User } from '../../actions/access/rights.js';
 import type { PlanResult } from '../../actions/plans/plan.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { Grant } from '../../etcd/client/errors.js';
 import type { Lease } from '../../keyspace/leases/read-lease.js';
 import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
@@ -38,7 +39,13 @@ export type AccessList = {
   /** True if its changes may lock out Kubernetes' API server. */
   readonly bypasses?: boolean;
 } & (
-  | { readonly kind: 'leases'; readonly content: LeasePage | undefined; readonly gone?: bigint | undefined }
+  | {
+      readonly kind: 'leases';
+      readonly content: LeasePage | undefined;
+      readonly gone?: bigint | undefined;
+      /** The key whose lease is to be selected, until that lease is known. */
+      readonly soughtKey?: ByteString | undefined;
+    }
   | { readonly kind: 'users'; readonly content: Accounts | undefined; readonly gone?: AccountRow | undefined }
 );
 
@@ -71,6 +78,10 @@ export interface AccessState {
 export type AccessEvent =
   | SessionEvent
   | { readonly type: 'list-opened'; readonly kind: AccessList['kind']; readonly bypasses?: boolean }
+  /** Opens the list of leases, and selects the lease of this key. */
+  | { readonly type: 'lease-wanted'; readonly key: ByteString }
+  /** `id` is 0 for a key without a lease, and undefined for a key that does not exist. */
+  | { readonly type: 'lease-found'; readonly id: bigint | undefined }
   /** Also sent at the end of every action, which may have changed the list. */
   | { readonly type: 'reload-wanted' }
   | { readonly type: 'leases-read'; readonly page: LeasePage }
@@ -88,6 +99,7 @@ export type AccessEvent =
 export type AccessEffect =
   /** Reads the leases around this id, or the first leases. */
   | { readonly type: 'read-leases'; readonly around: bigint | undefined }
+  | { readonly type: 'find-lease'; readonly key: ByteString }
   | { readonly type: 'read-accounts' }
   | ({ readonly type: 'plan-change'; readonly change: AccessChange; readonly bypasses: boolean } & Pick<
       AccessState,

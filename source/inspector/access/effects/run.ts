@@ -1,6 +1,7 @@
 /** Reads leases, users and roles, and plans their changes. */
 
 import { AccountReader, accountsMax } from '../../../actions/access/accounts.js';
+import { toBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { isDenied } from '../../../etcd/client/read-failure.js';
 import { listLeaseIds, readLeases } from '../../../keyspace/leases/read-lease.js';
@@ -12,6 +13,7 @@ import { type AccessEffect, type AccessEvent, type Accounts, type LeasePage, lis
 
 export const accessSlots: EffectSlots<AccessEffect> = {
   'read-leases': 'read',
+  'find-lease': 'read',
   'read-accounts': 'read',
   'plan-change': 'plan',
 };
@@ -38,6 +40,12 @@ async function perform(effect: AccessEffect, services: Services): Promise<Access
   switch (effect.type) {
     case 'read-leases':
       return { type: 'leases-read', page: await readLeasePage(effect.around, services) };
+    case 'find-lease': {
+      // The request includes the value, because etcd 3.7 leaves the lease out of a keys-only range.
+      const request = { key: toBytes(effect.key), serializable: true };
+      const { kvs } = await services.client.kv.range(request, { signal: services.signal });
+      return { type: 'lease-found', id: kvs[0]?.lease };
+    }
     case 'read-accounts':
       return { type: 'accounts-read', accounts: await readAccounts(services) };
     case 'plan-change': {

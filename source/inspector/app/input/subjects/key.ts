@@ -66,6 +66,15 @@ export const keyActions: readonly SubjectAction[] = [
       send({ type: 'watch-prefix', prefix: toBytes(key) }, { type: 'focus', pane: 'watch' }),
   },
   {
+    keys: ['X'],
+    action: 'selected.lease',
+    name: 'key-lease',
+    words: ['ttl'],
+    description: "show the key's lease and its TTL in the list of leases",
+    isOffered: ({ pane }) => pane === 'keys' || pane === 'value',
+    run: ({ subject: { key = '' } }) => [{ to: 'access', event: { type: 'lease-wanted', key } }],
+  },
+  {
     keys: ['T'],
     action: 'selected.tree',
     aliases: ['watch.reveal', 'objects.tree'],
