@@ -1,5 +1,7 @@
-import { findStep } from '../../actions/plans/plan.js';
+import { findStep, type MaintenancePlan } from '../../actions/plans/plan.js';
+import type { RunResult } from '../../actions/plans/run.js';
 import { formatRefusal } from '../keymap/refusal.js';
+import type { Intent } from '../state/intent.js';
 import { explainNoPlan } from '../state/session.js';
 import { step } from '../state/step.js';
 import { createConfirmation } from './dialog.js';
@@ -81,6 +83,28 @@ export function reduceKeysForm(
     }
     case 'keys-finished':
       return step({ ...state, dialog: undefined }, [], [{ type: 'notify', tone: 'ok', text: event.text }]);
+  }
+}
+
+/** Tells Keys where the keys of a form are now, so that the next shortcut acts on them. */
+export function reportPlacedKeys(
+  {
+    plan: { undoable },
+    request,
+  }: { readonly plan: MaintenancePlan; readonly request?: KeysRequest | undefined },
+  { outcome }: RunResult,
+): readonly Intent[] {
+  if (request === undefined || outcome !== 'done') {
+    return [];
+  }
+  switch (undoable?.change) {
+    case 'put':
+      return [{ type: 'keys-placed', key: undoable.key, isPrefix: false }];
+    case 'copy':
+    case 'move':
+      return [{ type: 'keys-placed', key: undoable.target, isPrefix: request.isPrefix }];
+    default:
+      return [];
   }
 }
 

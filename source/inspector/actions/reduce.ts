@@ -16,7 +16,7 @@ import { type ActionsDialog, createConfirmation, type RunningDialog, type StepPr
 import { checkEarlierChanges, noteHistoryCheck } from './earlier-changes.js';
 import { dropForecast, measureIfDue, noteForecast, showSpace } from './forecast.js';
 import { actionItems, findActionIndex, type PlannedId } from './list.js';
-import { beginKeysAction, reduceKeysForm, undoResult } from './reduce-keys.js';
+import { beginKeysAction, reduceKeysForm, reportPlacedKeys, undoResult } from './reduce-keys.js';
 import { findContinuingFlags, isOfRepair, planRepair, reduceRepair } from './repair.js';
 import { dropUndos, findSelectedChange, logRun, undoChange } from './session-log.js';
 import {
@@ -382,6 +382,7 @@ function endRun(state: ActionsState, result: RunResult, load: JudgedLoad | undef
       [
         { type: 'refresh-members' },
         ...(changesKeys ? [{ type: 'write-ended', result } as const] : []),
+        ...reportPlacedKeys(before, result),
         ...(endsMarks ? [{ type: 'marks-cleared' } as const] : []),
       ],
     );
@@ -392,7 +393,11 @@ function endRun(state: ActionsState, result: RunResult, load: JudgedLoad | undef
   const dialog: ActionsDialog | undefined = isConflict
     ? undefined
     : { kind: 'ended', plan: before.plan, result };
-  return step({ ...state, dialog }, [], [{ type: 'write-ended', result }]);
+  return step(
+    { ...state, dialog },
+    [],
+    [{ type: 'write-ended', result }, ...reportPlacedKeys(before, result)],
+  );
 }
 
 /** Shows why there is no report, next to the name of the file, so that the operator can type another name. */

@@ -181,6 +181,7 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
     case 'undelete-wanted':
     case 'incident-wanted':
       return [{ to: 'undelete', event: intent }];
+    case 'keys-placed':
     case 'marks-cleared':
     case 'reveal-key':
     case 'row-wanted':

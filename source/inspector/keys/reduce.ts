@@ -416,6 +416,15 @@ function reloadAfterWrite(state: KeysState): KeysStep {
   return state.feed.kind === 'refused' && state.moment === undefined ? reloadTree(state) : step(state);
 }
 
+/** Asks the server for the new row, because the feed may not have reported it yet. */
+function goToPlacedKeys(state: KeysState, { key, isPrefix }: EventOf<'keys-placed'>): KeysStep {
+  const { moment: revision, tree } = state;
+  if (isPrefix && tree.separator !== '' && key.endsWith(tree.separator)) {
+    return step({ ...state, search: undefined }, [{ type: 'look-for-directory', path: key, revision }]);
+  }
+  return step(state, [{ type: 'look-up', key, isPrefix, revision }]);
+}
+
 /** Events that stop reading a directory to its end. */
 const endsWaiting: ReadonlySet<KeysEvent['type']> = new Set<KeysEvent['type']>([
   'end-given-up',
@@ -429,6 +438,7 @@ const endsWaiting: ReadonlySet<KeysEvent['type']> = new Set<KeysEvent['type']>([
   'reload-wanted',
   'separator-chosen',
   'reveal-key',
+  'keys-placed',
   'search-begun',
   'search-switched',
   'moment-chosen',
@@ -534,6 +544,8 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
       return reloadTree(state);
     case 'write-ended':
       return reloadAfterWrite(state);
+    case 'keys-placed':
+      return goToPlacedKeys(state, event);
     case 'separator-chosen':
       return changeSeparator(state, event);
     case 'sort-chosen':

@@ -130,7 +130,15 @@ export type KeysEvent =
   | SessionEvent
   | Extract<
       Intent,
-      { type: 'reveal-key' | 'row-wanted' | 'oldest-revision-read' | 'moment-previewed' | 'write-ended' }
+      {
+        type:
+          | 'reveal-key'
+          | 'row-wanted'
+          | 'oldest-revision-read'
+          | 'moment-previewed'
+          | 'write-ended'
+          | 'keys-placed';
+      }
     >
   | {
       readonly type: 'children-listed';
@@ -297,6 +305,8 @@ export type KeysEffect =
       readonly type: 'look-up';
       readonly key: ByteString;
       readonly literal?: Uint8Array | undefined;
+      /** True to find the first key that begins with `key`. */
+      readonly isPrefix?: boolean;
       readonly revision: number | undefined;
     }
   /** Checks whether the directory has any key. */

@@ -206,6 +206,8 @@ export type Intent =
       /** True to delete keys of Kubernetes. */
       readonly bypasses?: boolean;
     }
+  /** The operator has created, duplicated or renamed keys, which now have this name or prefix. */
+  | { readonly type: 'keys-placed'; readonly key: ByteString; readonly isPrefix: boolean }
   /** All marked keys were deleted. */
   | { readonly type: 'marks-cleared' }
   /** Ask for the permission to change this cluster. `edit` is an edit that waits for the permission. */

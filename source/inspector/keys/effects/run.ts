@@ -1,4 +1,4 @@
-import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-string.js';
+import { type ByteString, fromBytes, prefixEnd, rangeEnd, toBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import type { KvApi } from '../../../etcd/client/api.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
@@ -205,8 +205,9 @@ class KeysRuns {
   }
 
   async #lookUp(effect: Extract<KeysEffect, { type: 'look-up' }>): Promise<KeysEvent> {
-    const { key, literal, revision = 0 } = effect;
-    const request = { key: toBytes(key), revision, keysOnly: true, serializable: true };
+    const { key, literal, isPrefix, revision = 0 } = effect;
+    const range = isPrefix === true && { rangeEnd: rangeEnd(prefixEnd(key)), limit: 1 };
+    const request = { key: toBytes(key), ...range, revision, keysOnly: true, serializable: true };
     const options = { signal: this.#services.signal };
     let [kv] = (await this.ports.range(request, options)).kvs;
     if (kv === undefined && literal !== undefined && fromBytes(literal) !== key) {
