@@ -1,4 +1,3 @@
-import { hash } from 'node:crypto';
 import { findFieldValue } from './fields.js';
 import { credentialForms, formHint } from './forms.js';
 import { classifyField, isHarmless, type NameKind, nameHint } from './names.js';
@@ -50,11 +49,6 @@ export class CredentialMasker {
 
   get hasMasked(): boolean {
     return this.#found.size > 0;
-  }
-
-  /** Is equal for two values with the same credentials. */
-  get digest(): string {
-    return hash('sha256', [...this.#found.values()].flat().join('\n'));
   }
 
   /**

@@ -8,6 +8,7 @@ export const cursorRefusals = {
   gone: 'The selected row is gone from this list. Move the cursor to select another.',
   hidden: 'No row is selected. Select one with the arrow keys first.',
   following: 'The cursor follows whichever row is first. Select that row with ↑ first.',
+  similar: 'This name is only similar to your text. Press → to go to it in the tree first.',
   pending: 'The row that you asked for is not read yet, so nothing was planned.',
 } as const;
 

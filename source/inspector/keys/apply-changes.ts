@@ -47,7 +47,7 @@ function updateChildDirectory(
   return false;
 }
 
-function changedLeaf({ key, revision, version, lease, atMs }: KeyChange): Leaf {
+export function toChangedLeaf({ key, revision, version, lease, atMs }: KeyChange): Leaf {
   return { key, modRevision: revision, version, lease, changedMs: atMs };
 }
 
@@ -65,7 +65,7 @@ function updateChild(
   if (change.type === 'deleted') {
     draft.set(child.path, undefined, draft.find(child.path)?.directory);
   } else {
-    draft.setLeaf(changedLeaf(change));
+    draft.setLeaf(toChangedLeaf(change));
   }
   return false;
 }

@@ -41,7 +41,7 @@ import { readAgain } from './read-again.js';
 import { findUsagePlace, reduceUsage } from './reduce-usage.js';
 import { findKindAt } from './registries.js';
 import { type ChildName, narrowToChoice, rowIndex, rowName, type TreeRow } from './rows.js';
-import { followMatch, type KeysSearch, markDeletedMatches, moveMatchSelection, newSearch } from './search.js';
+import { followMatch, type KeysSearch, moveMatchSelection, newSearch, updateMatches } from './search.js';
 import { applyGuessedSeparator, changeSeparator } from './separator.js';
 import { openSingleRoot } from './single-root.js';
 import { dropOutdatedSizes, reduceSizing } from './sizing.js';
@@ -98,7 +98,7 @@ function applyKeyChanges(state: KeysState, { changes, revision }: EventOf<'keys-
   return settleCursor(state, {
     ...state,
     feed,
-    search: state.search && markDeletedMatches(state.search, changes, tree),
+    search: state.search && updateMatches(state.search, changes, tree),
     tree,
   });
 }
@@ -129,23 +129,18 @@ function closeRow(state: KeysState, row: TreeRow | undefined): KeysStep {
   return settleCursor(state, { ...state, cursor: { kind: 'child', parent, name } });
 }
 
-const showRowValue = (row: TreeRow | undefined): readonly Intent[] => {
-  const leaf = row?.kind === 'child' ? row.child.leaf : undefined;
-  if (leaf === undefined) {
-    return [];
-  }
-  return [
-    { type: 'show-key', key: toBytes(leaf.key) },
-    { type: 'focus', pane: 'value' },
-  ];
-};
+const openValue = (key: ByteString): readonly Intent[] => [
+  { type: 'show-key', key: toBytes(key) },
+  { type: 'focus', pane: 'value' },
+];
 
 function enterRow(state: KeysState, row: TreeRow | undefined): KeysStep {
   if (row?.kind === 'tail') {
     return retryFailedDirectories(state);
   }
   if (row?.child.directory === undefined) {
-    return step(state, [], showRowValue(row));
+    const key = row?.child.leaf?.key;
+    return step(state, [], key === undefined ? [] : openValue(key));
   }
   if (row.isOpen) {
     return closeRow(state, row);
@@ -258,6 +253,19 @@ function goToMatch(state: KeysState, search: KeysSearch): KeysStep {
   return match.isDirectory
     ? showRow(state, match, directoriesAbove(match.path, state.tree.separator).slice(0, -1))
     : goToRow(closed, match);
+}
+
+/** Opens the value of the selected key. The search stays open, so that escape returns to the other matches. */
+function openMatch(state: KeysState, search: KeysSearch): KeysStep {
+  const match = search.matches[search.selected];
+  if (match === undefined || match.isDirectory) {
+    return goToMatch(state, search);
+  }
+  return step(
+    { ...state, shown: match.path, search: { ...search, isMatchChosen: true } },
+    [],
+    openValue(match.path),
+  );
 }
 
 /** Goes to the directory or the key of the selected usage row in the tree. */
@@ -377,6 +385,7 @@ function reduceSearch(state: KeysState, event: KeysEvent): KeysStep | undefined 
     case 'end-wanted':
       return step({ ...state, search: moveMatchSelection(search, search.matches.length) });
     case 'row-entered':
+      return openMatch(state, search);
     case 'row-opened':
       return goToMatch(state, search);
     case 'search-entered':

@@ -1,7 +1,7 @@
 // The search for keys. If reading all keys is expensive, it covers the loaded keys until the user agrees to the cost.
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import { clampIndex } from '../../base/text/list-window.js';
+import { clampIndex, listWindow } from '../../base/text/list-window.js';
 import type { SearchExtent, SearchOptions, SearchReport } from '../../keyspace/search/key-search.js';
 import {
   type Absence,
@@ -11,6 +11,8 @@ import {
   settlingTicks,
   withGoneRow,
 } from '../components/list-cursor.js';
+import { toChangedLeaf } from './apply-changes.js';
+import type { Leaf } from './children.js';
 import { isDirectoryGone } from './gone-rows.js';
 import type { KeyChange, KeyTree } from './tree.js';
 
@@ -19,6 +21,10 @@ export interface SearchMatch {
   readonly isDirectory: boolean;
   /** Set if the match was deleted after it was found, or if only the cursor keeps the match in the list. */
   readonly absence?: Absence | undefined;
+  /** Undefined for a directory. */
+  readonly leaf?: Leaf | undefined;
+  /** True if the name lacks the text, and is only offered because no key has it. */
+  readonly isSimilar?: boolean;
   /** A better match has a greater score. */
   readonly score: number;
   /** The text next to the name in the tree, if the name alone does not match. */
@@ -29,6 +35,9 @@ export interface SearchMatch {
 
 /** The maximum number of matches that are kept. The best matches stay. */
 export const matchesMax = 1_000;
+
+/** The maximum number of similar names that are offered. */
+export const similarMax = 10;
 
 /** A search on the server through all keys below a prefix, whether loaded or not. */
 export interface WideSearch {
@@ -73,6 +82,7 @@ export function requestOf(
     damage: findsDamage ? { roots } : undefined,
     revision,
     kept: matchesMax,
+    similarKept: value === undefined && !findsDamage ? similarMax : undefined,
   };
 }
 
@@ -87,10 +97,12 @@ export interface KeysSearch extends Settling {
   /** True if the text is searched in values, not in names. */
   readonly isInValues: boolean;
   readonly isTyping: boolean;
-  /** Best match first. */
+  /** Best match first. After a complete search without a match, these are the similar names. */
   readonly matches: readonly SearchMatch[];
-  /** Number of all matches, including matches that were not kept. */
+  /** Number of all matches, including matches that were not kept. Similar names do not count. */
   readonly matchCount: number;
+  /** Number of directories among them. */
+  readonly directoryCount: number;
   /** Number of keys searched so far. */
   readonly searched: number;
   readonly isDone: boolean;
@@ -110,6 +122,7 @@ export function newSearch(text: string, isTyping: boolean, isInValues: boolean):
     coverage: { kind: 'reading' },
     matches: [],
     matchCount: 0,
+    directoryCount: 0,
     searched: 0,
     isDone: text === '' || isInValues,
     selected: 0,
@@ -118,7 +131,10 @@ export function newSearch(text: string, isTyping: boolean, isInValues: boolean):
 }
 
 /** The best matches and the totals so far. */
-export type SearchProgress = Pick<KeysSearch, 'matches' | 'matchCount' | 'searched' | 'isDone' | 'coverage'>;
+export type SearchProgress = Pick<
+  KeysSearch,
+  'matches' | 'matchCount' | 'directoryCount' | 'searched' | 'isDone' | 'coverage'
+>;
 
 /** While matches arrive, a cursor that was not moved stays with the best match. */
 export const followsBestMatch = ({
@@ -153,6 +169,12 @@ export function followMatch(
   };
 }
 
+/** The matches that fit into this many rows, with the selected match. */
+export function listVisibleMatches({ matches, selected }: KeysSearch, rows: number): readonly SearchMatch[] {
+  const { top, end } = listWindow(0, selected, matches.length, Math.max(1, rows));
+  return matches.slice(top, end);
+}
+
 /** Carries the selected match over to the same search when it starts again. */
 export function keepSelectedMatch(before: KeysSearch, search: KeysSearch): KeysSearch {
   const match = followsBestMatch(before) ? undefined : before.matches[before.selected];
@@ -161,30 +183,41 @@ export function keepSelectedMatch(before: KeysSearch, search: KeysSearch): KeysS
     : { ...search, matches: [{ ...match, absence: 'unread' }], isMatchChosen: true };
 }
 
-/** @param tree with the changes applied */
-export function markDeletedMatches(
-  search: KeysSearch,
-  changes: readonly KeyChange[],
-  tree: KeyTree,
-): KeysSearch {
-  const types = new Map(changes.filter(({ type }) => type !== 'updated').map(({ key, type }) => [key, type]));
-  if (types.size === 0) {
-    return search;
-  }
-  const judgeKey = ({ path, absence }: SearchMatch): Absence | undefined =>
-    types.get(path) === 'deleted' ? 'gone' : types.has(path) ? undefined : absence;
+/**
+ * Marks the matches that were deleted, and gives the others their newest revision.
+ * @param tree with the changes applied
+ */
+export function updateMatches(search: KeysSearch, changes: readonly KeyChange[], tree: KeyTree): KeysSearch {
+  const latest = new Map(changes.map((change) => [change.key, change]));
+  const updateKey = (match: SearchMatch): SearchMatch => {
+    const change = latest.get(match.path);
+    if (change === undefined || change.revision < (match.leaf?.modRevision ?? 0)) {
+      return match;
+    }
+    if (change.type === 'deleted') {
+      return { ...match, absence: 'gone' };
+    }
+    return {
+      ...match,
+      leaf: toChangedLeaf(change),
+      absence: match.absence === 'gone' ? undefined : match.absence,
+    };
+  };
+  const created = changes.filter(({ type }) => type === 'created');
   const judgeDirectory = ({ path, absence }: SearchMatch): Absence | undefined => {
     if (isDirectoryGone(tree, path)) {
       return 'gone';
     }
-    return absence && types.entries().some(([key, type]) => type === 'created' && key.startsWith(path))
-      ? undefined
-      : absence;
+    return absence && created.some(({ key }) => key.startsWith(path)) ? undefined : absence;
   };
-  const matches = search.matches.map((match) => {
-    const absence = match.isDirectory ? judgeDirectory(match) : judgeKey(match);
+  const hasOnlyUpdates = changes.every(({ type }) => type === 'updated');
+  const updateDirectory = (match: SearchMatch): SearchMatch => {
+    const absence = hasOnlyUpdates ? match.absence : judgeDirectory(match);
     return absence === match.absence ? match : { ...match, absence };
-  });
+  };
+  const matches = search.matches.map((match) =>
+    match.isDirectory ? updateDirectory(match) : updateKey(match),
+  );
   return matches.some((match, index) => match !== search.matches[index]) ? { ...search, matches } : search;
 }
 

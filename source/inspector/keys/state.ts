@@ -324,6 +324,10 @@ export type KeysEffect =
       readonly separator: ByteString;
       readonly leaves: readonly Leaf[];
       readonly moment: number | undefined;
+      /** True for the matches of a search, whose revisions may be outdated. */
+      readonly isSearch: boolean;
+      /** The text that a search has found in these values. */
+      readonly sought: string | undefined;
       readonly isScrolling: boolean;
     }
   /** Sends `cursor-rested` after a delay, which each call restarts. */

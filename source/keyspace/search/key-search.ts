@@ -11,6 +11,7 @@ import { isEncrypted } from '../../kubernetes/codec/envelope.js';
 import { explainOpaqueValue } from '../../kubernetes/codec/explain-unreadable.js';
 import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import { RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
+import type { FoundKey } from '../tree/discovery.js';
 import { type ListingPorts, UnreadableRangeError } from '../tree/listing.js';
 import { defaultSeparator } from '../tree/separator.js';
 import { BestMatches, type RankedKey } from './best-matches.js';
@@ -41,15 +42,22 @@ export interface SearchOptions {
   readonly revision: number | undefined;
   /** Number of best matches to keep. */
   readonly kept: number;
+  /** Number of keys with a similar name to keep, in case that no key matches. Undefined: none. */
+  readonly similarKept?: number | undefined;
 }
 
 /** A key that matches. */
-export interface KeyMatch extends RankedKey {
+export interface KeyMatch extends RankedKey, FoundKey {
   /** The damage of its value, when the search is for damaged values. */
   readonly damage?: string;
-  /** The revision of its last change. */
-  readonly modRevision?: number;
 }
+
+/** Drops the value, which would keep its whole response in memory. */
+const toMatch = ({ value: _, ...found }: ScannedKey, score: number): KeyMatch => ({
+  ...found,
+  path: found.key,
+  score,
+});
 
 /** Returns true when the search reads values, not only keys. */
 export const readsValues = ({ value, damage }: SearchOptions): boolean =>
@@ -142,6 +150,7 @@ export class KeySearch {
   readonly #matchesValue: ((value: Buffer) => boolean) | undefined;
   readonly #scan: KeyScan;
   readonly #best: BestMatches<KeyMatch>;
+  readonly #similar: { readonly matches: KeyMatcher; readonly best: BestMatches<KeyMatch> } | undefined;
   readonly #damage: DamageFinder | undefined;
   readonly #unreadable = new UnreadableTally();
   #probe: RegistryProbe | undefined;
@@ -150,12 +159,16 @@ export class KeySearch {
 
   /** @throws PatternError when the regular expression is not valid */
   constructor(options: SearchOptions, extent: SearchExtent, ports: ListingPorts) {
-    const { prefix, mode, pattern, value, damage, revision, kept } = options;
+    const { prefix, mode, pattern, value, damage, revision, kept, similarKept } = options;
     this.#options = options;
     this.#matches = keyMatcher(mode, pattern);
     this.#matchesValue =
       value && (options.ignoresJsonLayout ? createJsonMatcher(value) : (stored) => stored.includes(value));
     this.#best = new BestMatches(kept);
+    this.#similar =
+      similarKept === undefined
+        ? undefined
+        : { matches: keyMatcher('similar', pattern), best: new BestMatches(similarKept) };
     this.#damage = damage === undefined ? undefined : new DamageFinder(damage.roots);
     this.#of = extent.keys;
     this.#ports = ports;
@@ -195,6 +208,12 @@ export class KeySearch {
     return this.#best.listRanked();
   }
 
+  /** Lists the most similar keys, once it is certain that no key matches. */
+  listSimilar(): readonly KeyMatch[] {
+    const { isDone, matchCount } = this.report;
+    return (isDone && matchCount === 0 && this.#similar?.best.listRanked()) || [];
+  }
+
   /**
    * Searches the next page. @returns its matches. Rejects with the errors of the range, and can then be
    * called again.
@@ -207,6 +226,8 @@ export class KeySearch {
       const match = this.#fits(scanned);
       if (match !== undefined && (match.damage === undefined || (await this.#isKept(scanned, signal)))) {
         found.push(match);
+      } else if (found.length === 0 && this.#best.count === 0) {
+        this.#keepIfSimilar(scanned);
       }
       if (this.#ports.nowMs() < untilMs) {
         continue;
@@ -240,7 +261,15 @@ export class KeySearch {
     }
   }
 
-  #fits({ key, value, modRevision }: ScannedKey): KeyMatch | undefined {
+  #keepIfSimilar(scanned: ScannedKey): void {
+    const score = this.#similar?.matches(scanned.key);
+    if (score !== undefined) {
+      this.#similar?.best.add(toMatch(scanned, score));
+    }
+  }
+
+  #fits(scanned: ScannedKey): KeyMatch | undefined {
+    const { key, value } = scanned;
     if (this.#matchesValue !== undefined && (value === undefined || !this.#matchesValue(bufferOf(value)))) {
       this.#countIfUnreadable(key, value);
       return undefined;
@@ -250,14 +279,14 @@ export class KeySearch {
       return undefined;
     }
     if (this.#damage === undefined) {
-      return { path: key, score };
+      return toMatch(scanned, score);
     }
     const bytes = value ?? new Uint8Array();
     const damage = this.#damage.find(key, bytes) ?? this.#options.damage?.findMore?.(key, bytes);
     if (damage === undefined && value !== undefined && isEncrypted(value)) {
       this.#countIfUnreadable(key, value);
     }
-    return damage === undefined ? undefined : { path: key, score, damage, modRevision };
+    return damage === undefined ? undefined : { ...toMatch(scanned, score), damage };
   }
 
   #countIfUnreadable(key: ByteString, value: Uint8Array | undefined): void {

@@ -6,10 +6,10 @@ import { type ListTerm, parseListFilter } from '../../kubernetes/objects/list-fi
 
 /**
  * Ways to match a pattern. `fuzzy`: its words in any order; the characters of each word in order, with gaps;
- * ignores case. `exact`: the text as it is. `regex`: Go's syntax, in linear time. `filter`: like `fuzzy`,
- * with the `!word` and `a|b` of the inspector's lists.
+ * ignores case. `exact`: the text as it is. `regex`: Go's syntax, in linear time. `filter`: the filter
+ * of the inspector's lists, whose words are plain text. `similar`: like `filter`, with fuzzy words.
  */
-export type MatchMode = 'fuzzy' | 'exact' | 'regex' | 'filter';
+export type MatchMode = 'fuzzy' | 'exact' | 'regex' | 'filter' | 'similar';
 
 /**
  * Returns the score of a key, greater for a better match. undefined when it does not match.
@@ -21,13 +21,15 @@ export type KeyMatcher = (key: ByteString, getDetail?: () => string) => number |
 export function keyMatcher(mode: MatchMode, pattern: string): KeyMatcher {
   switch (mode) {
     case 'fuzzy':
-      return fuzzyMatcher(
+      return createTermsMatcher(
         (pattern.toLowerCase().match(/\S+/g) ?? []).map((word) => ({ isNegated: false, words: [word] })),
         scoreFuzzily,
       );
-    case 'filter': {
+    case 'filter':
+    case 'similar': {
       const { terms } = parseListFilter(safeText(pattern), false);
-      return terms === undefined ? () => undefined : fuzzyMatcher(terms, scoreSubstringFirst);
+      const scoreWord = mode === 'filter' ? scoreSubstring : scoreFuzzily;
+      return terms === undefined ? () => undefined : createTermsMatcher(terms, scoreWord);
     }
     case 'exact': {
       const wanted = fromBytes(Buffer.from(pattern));
@@ -46,14 +48,19 @@ type WordScorer = (word: string, text: string, folded: string) => number | undef
 const scoreFuzzily: WordScorer = (word, text, folded) =>
   canMatch(word, folded) ? fuzzy.match(word, text)?.score : undefined;
 
-/** `fuzzy` takes the first fitting characters, so it can overlook the whole word. Its scores stay below 2^(n+1). */
-const scoreSubstringFirst: WordScorer = (word, text, folded) =>
-  folded !== word && folded.includes(word)
-    ? 2 ** (word.length + (folded.endsWith(word) || folded.endsWith(`${word}/`) ? 2 : 1))
-    : scoreFuzzily(word, text, folded);
+/** The whole key is the best match, and its end the second best. */
+const scoreSubstring: WordScorer = (word, _, folded) => {
+  if (!folded.includes(word)) {
+    return undefined;
+  }
+  if (folded === word) {
+    return 3;
+  }
+  return folded.endsWith(word) || folded.endsWith(`${word}/`) ? 2 : 1;
+};
 
 /** An excluded word must occur without gaps, because a fuzzy match would exclude most long keys. */
-function fuzzyMatcher(terms: readonly ListTerm[], scoreWord: WordScorer): KeyMatcher {
+function createTermsMatcher(terms: readonly ListTerm[], scoreWord: WordScorer): KeyMatcher {
   return (key, getDetail) => {
     const text = visiblePath(key);
     const folded = text.toLowerCase();

@@ -25,8 +25,6 @@ export interface ValueSummary {
   readonly kind: 'content' | 'status' | 'label';
   /** The size in etcd. */
   readonly bytes: number;
-  /** A digest of the credentials that are masked in the text, if there are any. */
-  readonly credentials?: string;
 }
 
 type Words = Omit<ValueSummary, 'bytes'>;
@@ -64,26 +62,24 @@ function describeObject(object: KubeObject, nowMs: number): Words {
   };
 }
 
-function describeText(key: ByteString, text: string): Words {
+/** Puts a text on one line, and masks its credentials. It reads at most `readMax` characters, and escapes nothing. */
+export function toMaskedLine(key: ByteString, text: string, readMax: number): string {
   const json = /^\s*[{[]/u.test(text) ? prettyJson(text) : undefined;
   const whole = json ?? text.trim();
-  const masker = new CredentialMasker();
-  const masked = masker.mask(
-    whole.length > searchedMax ? dropCutCredential(whole.slice(0, searchedMax)) : whole,
+  const masked = new CredentialMasker().mask(
+    whole.length > readMax ? dropCutCredential(whole.slice(0, readMax)) : whole,
     classifyKey(key),
   );
-  const line =
-    json === undefined
-      ? masked.replaceAll(/\s+/gu, ' ')
-      : masked.replaceAll(/(,?)\n */gu, (_, comma) => (comma === '' ? '' : ', '));
+  return json === undefined
+    ? masked.replaceAll(/\s+/gu, ' ')
+    : masked.replaceAll(/(,?)\n */gu, (_, comma) => (comma === '' ? '' : ', '));
+}
+
+function describeText(key: ByteString, text: string): Words {
+  const line = toMaskedLine(key, text, searchedMax);
   return line === ''
     ? label(text === '' ? '(empty)' : '(white space)')
-    : {
-        text: safeText(line.slice(0, charactersMax).toWellFormed()),
-        tone: 'plain',
-        kind: 'content',
-        ...(masker.hasMasked && { credentials: masker.digest }),
-      };
+    : { text: safeText(line.slice(0, charactersMax).toWellFormed()), tone: 'plain', kind: 'content' };
 }
 
 function describe(key: ByteString, value: Uint8Array, nowMs: number): Words {
@@ -115,42 +111,3 @@ export const summariseValue = (key: ByteString, value: Uint8Array, nowMs: number
   ...describe(key, value, nowMs),
   bytes: storedBytesOf(value).length,
 });
-
-export const hasChangedCredential = (before: ValueSummary, after: ValueSummary): boolean =>
-  before.credentials !== undefined &&
-  after.credentials !== undefined &&
-  before.credentials !== after.credentials;
-
-/** A previous value up to this length is shown whole. */
-const wholeMax = 20;
-
-/**
- * Returns the previous value, or the fields or words in which a long one differs. Undefined if no difference is seen, or
- * if one of them does not show its value: a value that was replaced by a secret may be a secret, too.
- */
-export function describePrevious(before: ValueSummary, after: ValueSummary): string | undefined {
-  if (before.kind === 'label' || after.kind === 'label') {
-    return undefined;
-  }
-  if (before.text === after.text) {
-    const isWhole =
-      before.kind === 'content' && before.credentials === undefined && before.text.length < charactersMax;
-    return isWhole && before.bytes !== after.bytes ? '(other white space)' : undefined;
-  }
-  if (before.kind === 'status') {
-    const parts = after.text.split(', ');
-    return before.text.split(', ').find((part) => !parts.includes(part));
-  }
-  if (before.text.length <= wholeMax) {
-    return before.text;
-  }
-  const gap = before.text.includes(', ') ? ', ' : ' ';
-  const [old, now] = [before.text.split(gap), after.text.split(gap)];
-  const from = old.findIndex((part, at) => part !== now[at]);
-  const to = old.findLastIndex((part, at) => part !== now.at(at - old.length));
-  // Parts were only added.
-  if (from < 0 || to < from) {
-    return undefined;
-  }
-  return `${from > 0 ? '…' : ''}${old.slice(from, to + 1).join(gap)}`;
-}

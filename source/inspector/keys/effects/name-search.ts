@@ -9,8 +9,9 @@ import { keyMatcher } from '../../../keyspace/search/matcher.js';
 import { limitPorts, measureReadableExtent } from '../../../keyspace/search/readable-extent.js';
 import type { FoundKey } from '../../../keyspace/tree/discovery.js';
 import type { ListingPorts } from '../../../keyspace/tree/listing.js';
+import type { Leaf } from '../children.js';
 import { describeChild, findCandidate, leafText } from '../row-detail.js';
-import { type Coverage, matchesMax, type SearchMatch, type SearchProgress } from '../search.js';
+import { type Coverage, matchesMax, type SearchMatch, type SearchProgress, similarMax } from '../search.js';
 import type { KeysEffect } from '../state.js';
 import { type KeyTree, loadedKeys, totalKeys } from '../tree.js';
 
@@ -30,29 +31,43 @@ interface Names {
 }
 
 interface Candidate extends Pick<SearchMatch, 'path' | 'isDirectory'> {
+  readonly found?: FoundKey | Leaf;
+  /** Returns the place in a lock, or the field by which the tree is sorted. */
   readonly getDetail: () => string;
 }
 
 function* listCandidates({ directories, sortedBy }: KeyTree, { keys }: Names): Generator<Candidate> {
-  const loadedDetails = new Map<ByteString, () => string>();
+  const loaded = new Map<ByteString, Candidate>();
   for (const parent of directories.values()) {
     for (const child of parent.children) {
-      const getDetail = () => describeChild(child, findCandidate(parent, child.name), sortedBy)[0];
-      if (child.leaf !== undefined && keys === undefined) {
-        yield { path: child.leaf.key, isDirectory: false, getDetail };
-      } else if (child.leaf !== undefined) {
-        loadedDetails.set(child.leaf.key, getDetail);
+      const { leaf, directory, name } = child;
+      const getDetail = () => {
+        const place = findCandidate(parent, name);
+        return place === undefined && sortedBy === 'name' ? '' : describeChild(child, place, sortedBy)[0];
+      };
+      const candidate = leaf && { path: leaf.key, isDirectory: false, found: leaf, getDetail };
+      if (candidate !== undefined && keys === undefined) {
+        yield candidate;
+      } else if (candidate !== undefined) {
+        loaded.set(candidate.path, candidate);
       }
-      if (child.directory !== undefined) {
-        yield { path: child.directory.path, isDirectory: true, getDetail };
+      if (directory !== undefined) {
+        yield { path: directory.path, isDirectory: true, getDetail };
       }
     }
   }
   for (const found of keys ?? []) {
-    const getDetail = loadedDetails.get(found.key) ?? (() => leafText(found, sortedBy));
-    yield { path: found.key, isDirectory: false, getDetail };
+    const getDetail = () => (sortedBy === 'name' ? '' : leafText(found, sortedBy));
+    yield loaded.get(found.key) ?? { path: found.key, isDirectory: false, found, getDetail };
   }
 }
+
+const toMatch = ({ path, isDirectory, found }: Candidate, score: number): SearchMatch => ({
+  path,
+  isDirectory,
+  score,
+  leaf: found && { changedMs: 0, ...found },
+});
 
 /** Returns undefined if the tree does not tell, and the server must be asked. */
 function findCoverage(tree: KeyTree): Names | undefined {
@@ -122,15 +137,19 @@ export class NameSearch {
     const { coverage } = names;
     const matches = keyMatcher('filter', text);
     const best = new BestMatches<SearchMatch>(matchesMax);
-    let searched = 0;
-    let slices = 0;
-    const send = (isDone: boolean) =>
-      report({ matches: best.listRanked(), matchCount: best.count, searched, isDone, coverage });
+    const resembles = coverage.kind === 'whole' ? keyMatcher('similar', text) : undefined;
+    const similar = new BestMatches<SearchMatch>(similarMax);
+    let [searched, directoryCount, slices] = [0, 0, 0];
+    const send = (isDone: boolean) => {
+      const listed = (isDone && best.count === 0 ? similar : best).listRanked();
+      report({ matches: listed, matchCount: best.count, directoryCount, searched, isDone, coverage });
+    };
     let untilMs = this.#ports.nowMs() + sliceMs;
-    for (const { path, isDirectory, getDetail } of listCandidates(tree, names)) {
+    for (const candidate of listCandidates(tree, names)) {
       if (signal.aborted) {
         return;
       }
+      const { path, isDirectory, getDetail } = candidate;
       searched += Number(!isDirectory);
       const shown: { detail?: string } = {};
       const score = matches(path, () => {
@@ -138,7 +157,12 @@ export class NameSearch {
         return shown.detail;
       });
       if (score !== undefined) {
-        best.add({ path, isDirectory, score, ...shown });
+        directoryCount += Number(isDirectory);
+        best.add({ ...toMatch(candidate, score), ...shown });
+      }
+      const similarity = best.count === 0 ? resembles?.(path) : undefined;
+      if (similarity !== undefined) {
+        similar.add({ ...toMatch(candidate, similarity), isSimilar: true });
       }
       if (searched % keysPerClockCheck === 0 && this.#ports.nowMs() > untilMs) {
         if (slices % slicesPerReport === 0) {

@@ -1,7 +1,7 @@
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { describeReadingCost } from '../../../keyspace/search/describe-usage.js';
-import { isCheapSearch, KeySearch } from '../../../keyspace/search/key-search.js';
+import { isCheapSearch, type KeyMatch, KeySearch } from '../../../keyspace/search/key-search.js';
 import { limitPorts, measureReadableExtent } from '../../../keyspace/search/readable-extent.js';
 import type { ListingPorts } from '../../../keyspace/tree/listing.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
@@ -9,7 +9,7 @@ import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
 import { Ticker } from '../../effects/ticker.js';
 import type { KeysEffect, KeysEvent } from '../reduce.js';
-import { matchesMax, requestOf, type WideSearch } from '../search.js';
+import { requestOf, type SearchMatch, type WideSearch } from '../search.js';
 import { NameSearch } from './name-search.js';
 
 /** Time between two reports to the screen, in milliseconds. */
@@ -17,6 +17,14 @@ const reportMs = 150;
 
 type Dispatch = (event: KeysEvent) => void;
 type EffectOf<Type> = Extract<KeysEffect, { type: Type }>;
+
+const toSearchMatch = ({ path, score, damage, ...found }: KeyMatch): SearchMatch => ({
+  path,
+  score,
+  damage,
+  isDirectory: false,
+  leaf: { ...found, changedMs: 0 },
+});
 
 /**
  * Searches the loaded keys slice by slice, or the keys on the server page by page, and reports the matches.
@@ -111,12 +119,10 @@ export class KeysSearchRun {
     if (this.#services.signal.aborted) {
       return;
     }
-    const matches = job
-      .listRanked()
-      .map(({ path, score, damage }) => ({ path, score, damage, isDirectory: false }));
+    const similar = job.listSimilar().map((match) => ({ ...toSearchMatch(match), isSimilar: true }));
     dispatch({
       type: 'search-progressed',
-      matches: matches.slice(0, matchesMax),
+      matches: [...job.listRanked().map(toSearchMatch), ...similar],
       report: job.report,
     });
   }

@@ -1,14 +1,16 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import type { Event, KeyValue } from '../../../../proto/generated/mvccpb.js';
+import { Event, type KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import type { WatchMessage } from '../../../etcd/client/api.js';
 import { isCompacted, isDenied } from '../../../etcd/client/read-failure.js';
 import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { isLarge } from '../../../keyspace/values/document.js';
-import { describePrevious, hasChangedCredential, summariseValue } from '../../../keyspace/values/summary.js';
-import { changeType } from '../../../keyspace/watch/logged-change.js';
+import { summariseValue, type ValueSummary } from '../../../keyspace/values/summary.js';
+import type { ChangeWords } from '../../../keyspace/watch/log-entry.js';
+import { changeType, toLoggedChange } from '../../../keyspace/watch/logged-change.js';
+import { describeForRow } from '../../../keyspace/watch/rows/row-words.js';
 import { changeFeed } from '../../effects/change-feed.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import { runInTurns } from '../../effects/run-in-turns.js';
@@ -18,6 +20,7 @@ import { createSleep } from '../../effects/sleep.js';
 import type { Leaf } from '../children.js';
 import type { KeysEffect, KeysEvent } from '../reduce.js';
 import { markedMs, type ValueLine } from '../value-line.js';
+import { findExcerpt } from './excerpt.js';
 import { VisibleLeases } from './leases.js';
 
 /** Rows that scroll by faster than this are not read. */
@@ -46,6 +49,17 @@ interface Entry {
 
 type Update = Pick<Event, 'prevKv'> & { readonly kv: KeyValue };
 
+/** Says nothing unless both values may be shown, because a value that was replaced by a secret may be a secret, too. */
+function describeUpdate(update: Update, summary: ValueSummary, nowMs: number): ChangeWords | undefined {
+  const { kv, prevKv } = update;
+  if (prevKv === undefined || summary.kind === 'label') {
+    return undefined;
+  }
+  const isShown = summariseValue(fromBytes(kv.key), prevKv.value, nowMs).kind !== 'label';
+  const change = isShown ? toLoggedChange(Event.create(update), nowMs, Number.POSITIVE_INFINITY) : undefined;
+  return change && describeForRow(change);
+}
+
 /** Reads the values of the rows on the screen once, and takes their changes from the shared watch. */
 export class VisibleValuesRun {
   readonly #services: Services;
@@ -55,7 +69,8 @@ export class VisibleValuesRun {
   #leaves: ReadonlyMap<ByteString, Leaf> = new Map();
   #separator = '/';
   #moment: number | undefined;
-  /** Replaced when the history or the moment changes, so that late responses end in the old map. */
+  #sought: string | undefined;
+  /** Replaced when the history, the moment or the searched text changes, so that late responses end in the old map. */
   #entries = new Map<ByteString, Entry>();
   /** The newest change of each visible key, until it has a line. */
   #updates = new Map<ByteString, Update>();
@@ -73,10 +88,14 @@ export class VisibleValuesRun {
     changeFeed(services).listen((message) => this.#take(message));
   }
 
-  show({ leaves, separator, moment, isScrolling }: Extract<KeysEffect, { type: 'show-values' }>): void {
+  show(effect: Extract<KeysEffect, { type: 'show-values' }>): void {
+    const { leaves, separator, moment, isSearch, sought, isScrolling } = effect;
+    // A match cannot tell whether its key has changed while it was off the screen.
+    this.#dropEntries((key) => isSearch && !this.#leaves.has(key));
     this.#leaves = new Map(leaves.map((leaf) => [leaf.key, leaf]));
     this.#separator = separator;
-    if (moment !== this.#moment) {
+    if (moment !== this.#moment || sought !== this.#sought) {
+      this.#sought = sought;
       this.#moment = moment;
       this.forget();
     }
@@ -153,13 +172,15 @@ export class VisibleValuesRun {
     }
   }
 
-  #createEntry(key: ByteString, { kv, prevKv }: Update): Entry {
+  #createEntry(key: ByteString, update: Update): Entry {
+    const { kv } = update;
     const nowMs = this.#services.dataTimeMs?.() ?? this.#services.nowMs();
     const summary = summariseValue(key, kv.value, nowMs);
-    const previous = prevKv && summariseValue(key, prevKv.value, nowMs);
-    const was = previous && describePrevious(previous, summary);
-    const isRotated = previous && hasChangedCredential(previous, summary);
-    return { revision: kv.modRevision, line: { kind: 'read', summary, was, isRotated } };
+    const details =
+      this.#sought === undefined
+        ? { change: describeUpdate(update, summary, nowMs) }
+        : { excerpt: findExcerpt(key, kv.value, summary, this.#sought) };
+    return { revision: kv.modRevision, line: { kind: 'read', summary, leaseId: kv.lease, ...details } };
   }
 
   /** A response may be older than a change that the watch has brought meanwhile. */
@@ -183,6 +204,13 @@ export class VisibleValuesRun {
     return [...this.#leaves.values()].flatMap((leaf) => {
       const line = this.#findCurrent(leaf);
       return line?.kind === 'read' ? line.summary.bytes : [];
+    });
+  }
+
+  #listLeaseIds(): readonly bigint[] {
+    return [...this.#leaves.values()].map((leaf) => {
+      const line = this.#findCurrent(leaf);
+      return line?.kind === 'read' ? line.leaseId : leaf.lease;
     });
   }
 
@@ -224,7 +252,7 @@ export class VisibleValuesRun {
       this.#cancelWait = undefined;
       this.#isScrolling = false;
       const hasClock = this.#moment === undefined && this.#services.isFile !== true;
-      this.#leases.show(hasClock ? [...this.#leaves.values()].map(({ lease }) => lease) : []);
+      this.#leases.show(hasClock ? this.#listLeaseIds() : []);
       void this.#readMissing();
     });
   }
@@ -240,7 +268,7 @@ export class VisibleValuesRun {
       const missing =
         readable.has(leaf) || this.#updates.has(key) ? (this.#lines.get(key) ?? reading) : overLimit;
       const line = this.#findCurrent(leaf) ?? missing;
-      lines.set(key, line.kind === 'read' ? { ...line, lease: this.#leases.find(leaf.lease) } : line);
+      lines.set(key, line.kind === 'read' ? { ...line, lease: this.#leases.find(line.leaseId) } : line);
     }
     if (!isDeepStrictEqual(lines, this.#lines) || lines.size === 0) {
       this.#lines = lines;

@@ -73,8 +73,11 @@ function explainNoMark(state: KeysState): ShortcutRefusal | undefined {
     return selected ? undefined : 'Select a key or a directory first.';
   }
   const cursor = findKeysSubject(state)?.cursor;
-  if (cursor === 'gone' || cursor === 'pending') {
-    return cursor === 'gone' ? cursorRefusals.gone : 'The row is not read yet.';
+  if (cursor === 'gone' || cursor === 'similar') {
+    return cursorRefusals[cursor];
+  }
+  if (cursor === 'pending') {
+    return 'The row is not read yet.';
   }
   const outer = state.marks.find((mark) => covers(mark, selected));
   if (outer !== undefined) {

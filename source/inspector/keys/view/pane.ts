@@ -155,7 +155,7 @@ function view(state: KeysState, size: PaneSize, context: ViewContext): PaneConte
   return {
     title: searchTitle(search),
     note: noteRow(state, size.columns),
-    lines: matchLines(search, size),
+    lines: matchLines(search, size, { values: state.values, nowMs: context.nowMs }),
     ...(search.isTyping ? { prompt: searchField(search) } : {}),
   };
 }
@@ -185,7 +185,25 @@ export const keysPane: PaneModel<KeysState, KeysEvent> = {
   name: 'Keys',
   bindings: keysBindings,
   subject: findKeysSubject,
-  footer: ['return', '/', 'V', 'A', 'm', 'd', 'l', 'L', 'N', 'delete', 'space', 'M', 'C', 'H', 'w', 'c'],
+  footer: [
+    'return',
+    'right',
+    '/',
+    'V',
+    'A',
+    'm',
+    'd',
+    'l',
+    'L',
+    'N',
+    'delete',
+    'space',
+    'M',
+    'C',
+    'H',
+    'w',
+    'c',
+  ],
   listUrgentHints: ({ marks }) => (marks.length === 0 ? [] : marksFooter),
   view: (state, size, context) => drawWithMarks(state, size, (room) => view(state, room, context)),
   dialog: (state, size) =>

@@ -12,7 +12,8 @@ import { describeChild, findCandidate } from '../row-detail.js';
 import { hasTail } from '../rows.js';
 import type { KeysState } from '../state.js';
 import { type Directory, entryOf } from '../tree.js';
-import { bytesText, changeMark, fitValue, nameText, type TreeStyle, tailRow } from './rows.js';
+import { bytesText, changeMark, nameText, type TreeStyle, tailRow } from './rows.js';
+import { fitValue } from './value-text.js';
 
 export const previewName = 'Directory';
 

@@ -1,19 +1,18 @@
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
-import { cellWidth, cutEnd, cutMiddle } from '../../../base/text/cells.js';
-import { byteSize, formatAge, formatNumber } from '../../../base/text/quantities.js';
+import { cellWidth, cutMiddle } from '../../../base/text/cells.js';
+import { formatNumber } from '../../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../../base/text/row.js';
 import { cutRow, rowWidth, span, spreadRow } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
-import { markValue } from '../../../base/text/value-spans.js';
 import { type Absence, markGone } from '../../components/list-cursor.js';
 import type { ViewContext } from '../../components/pane-model.js';
-import type { Child, Leaf } from '../children.js';
+import type { Child } from '../children.js';
 import { describeChild, findCandidate } from '../row-detail.js';
 import type { TreeRow } from '../rows.js';
-import type { SearchMatch } from '../search.js';
 import type { TreeOrder } from '../sort.js';
 import type { Directory } from '../tree.js';
-import { markedMs, type ValueLine, type ValueLines } from '../value-line.js';
+import { markedMs, type ValueLines } from '../value-line.js';
+import { drawValue } from './value-text.js';
 
 export const bytesText = (key: ByteString): string => keyText(toBytes(key));
 
@@ -55,7 +54,7 @@ export interface TreeStyle {
 }
 
 /** A long name is cut to leave this width to its value. */
-const valueCellsMin = 10;
+export const valueCellsMin = 10;
 /** The sign of a directory, the gap after a name, and the mark of a change each take this many cells. */
 const signCells = 2;
 
@@ -76,12 +75,8 @@ function findValueText({ leaf, directory }: Child, nameEnd: number, style: TreeS
   if (leaf === undefined || line === undefined) {
     return undefined;
   }
-  if (line.kind !== 'read') {
-    return line.kind === 'reading' ? [] : [span('○ not read', 'dim')];
-  }
   const room = Math.max(valueCellsMin, width - Math.max(valueColumn, nameEnd + signCells) - signCells);
-  const { value, note } = fitValue(leaf, line, room, clock.nowMs);
-  return spreadRow([value], note, room);
+  return drawValue(leaf, line, room, clock.nowMs);
 }
 
 function childRow(row: Extract<TreeRow, { kind: 'child' }>, style: TreeStyle): Row {
@@ -180,100 +175,4 @@ export function treeRow(row: TreeRow, style: TreeStyle): Row {
   // Indented, the note about the root would seem to belong to the open directory above it.
   const indent = parent.path === '' && isPartlyDenied(parent) ? '' : `${indentation(depth, style.width)}  `;
   return tailRow(parent, indent, style.toEnd);
-}
-
-/** Highlights the characters of a searched word, in order. A word that occurs without gaps is preferred. */
-function markedSpans(text: string, words: readonly string[]): Row {
-  const wanted = words.find((word) => text.toLowerCase().includes(word)) ?? words[0] ?? '';
-  const spans: Span[] = [];
-  const start = text.toLowerCase().indexOf(wanted);
-  let [next, at] = [0, 0];
-  for (const character of text) {
-    const isWanted = at >= start && character.toLowerCase() === wanted[next];
-    next += isWanted ? 1 : 0;
-    at += character.length;
-    const tone: Tone = isWanted ? 'accent' : 'plain';
-    const last = spans.at(-1);
-    if (last?.tone === tone) {
-      spans[spans.length - 1] = { ...last, text: last.text + character };
-    } else {
-      spans.push(span(character, tone, isWanted));
-    }
-  }
-  return spans;
-}
-
-/** One match of a search: its whole path, cut in the middle. */
-export function matchRow(
-  { path, detail, absence }: SearchMatch,
-  words: readonly string[],
-  width: number,
-): Row {
-  if (absence !== undefined) {
-    return markGone([span(bytesText(path))], width, absence);
-  }
-  if (detail === undefined) {
-    return markedSpans(cutMiddle(bytesText(path), width), words);
-  }
-  const name = cutMiddle(bytesText(path), Math.max(4, width - cellWidth(detail) - 1));
-  return spreadRow([span(name)], [span(detail, 'accent')], width);
-}
-
-type ReadLine = Extract<ValueLine, { kind: 'read' }>;
-
-/** A text of this many bytes or more has its size next to it. */
-const sizedMin = 1_000;
-const wasCellsMax = 20;
-/** A note may cut a value down to this width. A status says more than its note. */
-const keptCells = { content: 12, status: 28, label: 20 } as const;
-
-/** A key that outlives the time left that was last read has a lease that was renewed, or is about to end. */
-function describeLease({ lease }: ReadLine, nowMs: number): string {
-  if (lease === undefined) {
-    return 'leased';
-  }
-  const leftMs = Math.min(lease.atMs - nowMs, lease.ttlMs);
-  return leftMs >= 1_000 ? `expires in ${formatAge(leftMs)}` : `lease of ${formatAge(lease.ttlMs)}`;
-}
-
-/** The notes that a key can have, the most useful first. */
-function listNotes(leaf: Leaf, line: ReadLine, nowMs: number): readonly Span[] {
-  const { summary, was } = line;
-  const ago = `${formatAge(nowMs - leaf.changedMs)} ago`;
-  const isRecent = leaf.changedMs > 0 && nowMs - leaf.changedMs < markedMs;
-  const hasSize = summary.bytes >= { content: sizedMin, status: Infinity, label: 1 }[summary.kind];
-  const facts = [hasSize && byteSize(summary.bytes), leaf.lease !== 0n && describeLease(line, nowMs)]
-    .filter(Boolean)
-    .join(', ');
-  const change =
-    was === undefined
-      ? `${leaf.version === 1 ? 'created' : 'written'} ${ago}`
-      : `was ${cutEnd(was, wasCellsMax)}, ${ago}`;
-  const changes = isRecent ? [facts && `${change}, ${facts}`, (was !== undefined || !facts) && change] : [];
-  const rotations =
-    isRecent && line.isRotated
-      ? [
-          was !== undefined && `credential changed, ${change}`,
-          `credential changed ${ago}`,
-          'credential changed',
-        ]
-      : [];
-  return [
-    ...[...rotations, ...changes].flatMap((text) => (text ? markValue(span(text, 'changed')) : [])),
-    ...(facts === '' ? [] : [span(facts, 'dim')]),
-  ];
-}
-
-/** The value, and the first note that fits into `width` cells with it. They are two blanks apart. */
-export function fitValue(
-  leaf: Leaf,
-  line: ReadLine,
-  width: number,
-  nowMs: number,
-): { readonly value: Span; readonly note: Row } {
-  const { text, tone, kind } = line.summary;
-  const needed = Math.min(cellWidth(text), keptCells[kind]) + 2;
-  const note = listNotes(leaf, line, nowMs).find((each) => cellWidth(each.text) + needed <= width);
-  const room = note === undefined ? width : width - cellWidth(note.text) - 2;
-  return { value: markValue(span(cutEnd(text, room), tone)), note: note === undefined ? [] : [note] };
 }

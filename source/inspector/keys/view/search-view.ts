@@ -1,4 +1,3 @@
-import { listWindow } from '../../../base/text/list-window.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
@@ -15,9 +14,17 @@ import type { DialogModel, PaneLine, PaneSize } from '../../components/pane-mode
 import { paragraph } from '../../components/plan-rows.js';
 import { filterField, type TextField } from '../../components/text-field.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
-import { extentOf, type KeysSearch, reportOf, type SearchMatch, type WidePhase } from '../search.js';
+import {
+  extentOf,
+  type KeysSearch,
+  listVisibleMatches,
+  reportOf,
+  type SearchMatch,
+  type WidePhase,
+} from '../search.js';
 import type { MarkableLine } from './marks.js';
-import { bytesText, matchRow } from './rows.js';
+import { findMatchColumn, type MatchStyle, matchRow } from './match-rows.js';
+import { bytesText } from './rows.js';
 
 type KeysDialog = DialogModel<KeysState, KeysEvent>;
 
@@ -62,10 +69,17 @@ export function searchField({ text, isInValues }: KeysSearch): TextField {
   return { ...field, syntax: isInValues ? 'text or JSON  tab names' : `${field.syntax}  tab values` };
 }
 
+/** Directories have their own count, because they are not among the searched keys. */
+function countMatches({ matchCount, directoryCount }: KeysSearch): string {
+  return directoryCount === 0
+    ? formatCount(matchCount, 'match', 'matches')
+    : `${formatCount(matchCount - directoryCount, 'key')} and ${formatCount(directoryCount, 'directory', 'directories')}`;
+}
+
 /** The number of matches, and how many of the keys were searched. */
 export function searchNote(search: KeysSearch, ofLoaded: string): Row {
   const { wide, isDone, searched } = search;
-  const found = formatCount(search.matchCount, 'match', 'matches');
+  const found = countMatches(search);
   if (wide === undefined) {
     if (search.text === '' || search.isInValues) {
       return [];
@@ -102,7 +116,20 @@ const beforeWords: Readonly<Record<WidePhase['kind'], string>> = {
   failed: '✖ not searched',
 };
 
-export function matchLines(search: KeysSearch, size: PaneSize): readonly MarkableLine[] {
+function similarLines(search: KeysSearch, columns: number): readonly PaneLine[] {
+  if (!search.isDone || search.matchCount > 0 || !search.matches.some(({ isSimilar }) => isSimilar)) {
+    return [];
+  }
+  const place = placeText(search);
+  const text = `No key${place === 'all keys' ? '' : ` in ${place}`} contains "${safeText(search.text.trim())}". These names are only similar:`;
+  return paragraph(text, columns, 'warning').map((row, at) => ({ key: `similar ${at}`, row }));
+}
+
+export function matchLines(
+  search: KeysSearch,
+  size: PaneSize,
+  shown: Pick<MatchStyle, 'values' | 'nowMs'>,
+): readonly MarkableLine[] {
   const advice = [...describeLimit(search), ...listAdvice(search)].flatMap((text) =>
     paragraph(text, size.columns, 'dim'),
   );
@@ -110,18 +137,26 @@ export function matchLines(search: KeysSearch, size: PaneSize): readonly Markabl
   const marked = parseListFilter(search.isInValues ? '' : search.text, false).terms?.flatMap((term) =>
     term.isNegated ? [] : term.words,
   );
-  const rows = size.rows - remarks.length - (search.isTyping ? 1 : 0);
+  const heading = similarLines(search, size.columns);
+  const rows = size.rows - heading.length - remarks.length - (search.isTyping ? 1 : 0);
   if (search.matches.length === 0) {
     return [...messageLines(noMatchText(search), 'dim', size.columns), ...remarks];
   }
-  const { top, end } = listWindow(0, search.selected, search.matches.length, Math.max(1, rows));
-  const lines = search.matches.slice(top, end).map((match, index) => ({
+  const matches = listVisibleMatches(search, rows);
+  const style = {
+    ...shown,
+    width: size.columns,
+    words: marked ?? [],
+    valueColumn: findMatchColumn(matches, size.columns, search.isInValues),
+    cutsNames: search.isInValues,
+  };
+  const lines = matches.map((match) => ({
     key: `${match.isDirectory ? 'd' : 'k'}${match.path}`,
-    row: matchRow(match, marked ?? [], size.columns),
-    selected: top + index === search.selected,
+    row: matchRow(match, style),
+    selected: match === search.matches[search.selected],
     places: [match],
   }));
-  return [...lines, ...remarks];
+  return [...heading, ...lines, ...remarks];
 }
 
 /** Says what the search has left out, and which shortcut includes it. */
@@ -229,7 +264,7 @@ function damageRows(match: SearchMatch | undefined, columns: number): readonly R
     [],
     ...paragraph(`✖ ${safeText(match.damage)}`, columns, 'critical'),
     ...paragraph(
-      'Press ⏎ to go to the key, and v to see its value. There, h shows older versions, and :bypass-undo restores one (needs :write).',
+      'Press ⏎ to see its value. There, h shows older versions, and :bypass-undo restores one (needs :write).',
       columns,
       'dim',
     ),

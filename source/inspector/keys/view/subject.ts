@@ -3,13 +3,21 @@ import { selectedRow } from '../cursor.js';
 import { judgeAbsence } from '../gone-rows.js';
 import type { KeysState } from '../reduce.js';
 import { narrowToChoice } from '../rows.js';
-import { followsBestMatch } from '../search.js';
+import { followsBestMatch, type KeysSearch } from '../search.js';
+
+function judgeMatchCursor(search: KeysSearch): Subject['cursor'] {
+  const match = search.matches[search.selected];
+  if (match?.isSimilar === true) {
+    return 'similar';
+  }
+  return followsBestMatch(search) ? 'following' : match?.absence && 'gone';
+}
 
 function findSelected(state: KeysState): Subject | undefined {
   const { search, gone, tree } = state;
   if (search !== undefined) {
     const match = search.matches[search.selected];
-    const cursor = followsBestMatch(search) ? 'following' : match?.absence && 'gone';
+    const cursor = judgeMatchCursor(search);
     return match && (match.isDirectory ? { directory: match.path, cursor } : { key: match.path, cursor });
   }
   const row = selectedRow(state);

@@ -35,7 +35,7 @@ describe('/', () => {
       await screen.type('0/app2345');
       await see(screen, /❯\/teams\/app2345 .*searched all 3,001 keys/su);
       await see(screen, /port=2346;/u);
-      await screen.press('return', 'return');
+      await screen.press('return', 'right');
       await see(screen, /❯ +app2345 /u);
     }));
 
@@ -74,10 +74,11 @@ describe('/', () => {
       await see(screen, /No match so far.*not read: Nobody responds/su);
     }));
 
-  test('matches whole words next to a name, and ranks a substring above scattered letters', () => {
+  test('matches whole words next to a name, and ranks the end of a name first', () => {
     const score = (text: string, key = '/a') => keyMatcher('filter', text)(key, () => 'rev 1,234') ?? -1;
     assert.deepEqual([score('rev 1,234'), score('1234'), score('23')], [0, 0, -1]);
-    assert.ok(score('web', '/w/e/b/web-1') > score('web', '/we/b'));
+    assert.ok(score('web', '/a/web') > score('web', '/web/a'));
+    assert.equal(score('web', '/we/b'), -1);
   });
 });
 

@@ -308,7 +308,7 @@ describe('search', () => {
     session.send({ type: 'search-typed', text: 'api' });
     await session.settle();
     session.send({ type: 'search-entered' });
-    session.send({ type: 'row-entered' });
+    session.send({ type: 'row-opened' });
     const row = session.rows()[session.cursorIndex];
     assert.equal(row?.kind === 'child' ? row.child.name : '', '/registry/pods/default/api-0');
     session.send({ type: 'search-begun' });

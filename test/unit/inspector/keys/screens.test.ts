@@ -21,7 +21,7 @@ describe('the keys pane on the screen', () => {
       const client = new FakeClient(demoCluster).up();
       await withScreen({ client, columns, rows }, async (screen) => {
         await openPods(screen);
-        await screen.press('/', 'd', 'e', 'w');
+        await screen.press('/', 'w', 'e', 'b');
         assertGolden(screen, `keys-search-${columns}x${rows}`);
       });
     }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
 import type { RangeResponse } from '../../../../proto/generated/etcdserverpb.js';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
@@ -44,12 +45,42 @@ test('a directory shows its values, and follows them without a further read', as
     const reads = listReads();
     client.write('/config/pool', '20', screen.clock.nowMs());
     await rest(screen);
-    assert.match(screen.frame, /pool +20 +was 10, \ds ago/u);
+    assert.match(screen.frame, /pool +20 +10→20, \ds ago/u);
     await screen.advance(61_000);
     await rest(screen);
     await screen.press('up');
     assert.match(screen.frame, /leader +m1 +expires in 3\ds.*pool +20 +│/su);
     assert.deepEqual(listReads(), reads);
+  });
+});
+
+test('a changed row has the present value first, and then the change in the words of Watch', async () => {
+  const pem = String(generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }));
+  const changes = {
+    'application.yaml': ['port: 1\nlog: on', 'port: 2\nlog: on', /port: 2 log: on +port: 1→2/u],
+    flags: ['{"newCheckout":false,"dark":0}', '{"newCheckout":true,"dark":0}', /newCheckout false→true/u],
+    host: ['db-old.eu.internal.example', 'db.eu.internal', /host +db\.eu\.internal /u],
+    login: ['pwd=QZJ-a7', 'pwd=JZQ-b7', /login +pwd=•••• .*••changed••/u],
+    replaced: ['QZJ-plain', pem, /replaced +private key, masked/u],
+    same: ['a value that has thirty-four cells', 'a value that has thirty-four cells', /thirty-four cells/u],
+  } as const;
+  const entries = Object.entries(changes);
+  const { client } = createClient(
+    Object.fromEntries(entries.map(([name, [old]]) => [`/config/${name}`, old])),
+  );
+  await withScreen({ client, columns: 80, rows: 24 }, async (screen) => {
+    await screen.press('right');
+    await rest(screen);
+    for (const [name, [, now]] of entries) {
+      client.write(`/config/${name}`, now, screen.clock.nowMs());
+    }
+    await rest(screen);
+    for (const [, [, , expected]] of entries) {
+      assert.match(screen.frame, expected);
+    }
+    assert.doesNotMatch(screen.frame, /QZJ|JZQ/u);
+    await screen.press('ctrl+x');
+    assert.doesNotMatch(screen.frame, /newCheckout|port|internal/u);
   });
 });
 

@@ -86,7 +86,7 @@ test('only an opened value shows its credential', async () => {
   await withScreen({ client, columns: 160, rows: 30 }, async (screen) => {
     await visit(screen, ['right', 'down'], /pwd=••••/u);
     client.write('/app/a', 'host=db1 pwd=JZQ-b7', screen.clock.nowMs());
-    await visit(screen, [], /credential changed/u);
+    await visit(screen, [], /••changed••/u);
     await visit(screen, ['return'], /pwd=JZQ-b7/u, /••/u);
     await visit(screen, ['escape', 'V', ...'-b7', 'return'], /1 match/u);
     await visit(screen, ['2', 'f', '1'], /Holds a credential/u);

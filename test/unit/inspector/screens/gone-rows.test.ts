@@ -258,7 +258,14 @@ test('a row that a search or a measurement puts under the cursor is not selected
   withKeys({ 'a/1': '', 'a/2': '', 'b/1': 'large'.repeat(99) }, async (screen) => {
     const find = (state: AppState, path: string, isDone: boolean) => {
       const matches = [{ path, isDirectory: false, score: 1 }];
-      const progress = { matches, matchCount: 1, searched: 3, isDone, coverage: { kind: 'whole' } } as const;
+      const progress = {
+        matches,
+        matchCount: 1,
+        directoryCount: 0,
+        searched: 3,
+        isDone,
+        coverage: { kind: 'whole' },
+      } as const;
       return send(state, { to: 'keys', event: { type: 'search-found', progress } });
     };
     const running = find(pressKeys(stateOf(screen), '/', '1', 'return').state, 'a/1', false);

@@ -76,7 +76,7 @@ test('the help begins with what the selection can do, and each line does what it
       await screen.type(':key /app/a\r');
       const start = stateOf(screen);
       await screen.press('?');
-      assert.match(screen.frame, /Selected: \/app\/a.*❯⏎ +open.* C +duplicate.* M +rename/su);
+      assert.match(screen.frame, /Selected: \/app\/a.*❯⏎ +open.* M +rename.* C +duplicate/su);
       const help = stateOf(screen);
       for (const [action, shortcut] of [
         ['keys.enter', 'return'],

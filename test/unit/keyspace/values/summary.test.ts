@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { describePrevious, summariseValue } from '../../../../source/keyspace/values/summary.js';
+import { summariseValue } from '../../../../source/keyspace/values/summary.js';
 import { recordStoredForm } from '../../../../source/kubernetes/codec/decryption-record.js';
 import { encodeObject } from '../../../support/kubernetes/encode-object.js';
 import { crashingStatus, replica } from '../../../support/kubernetes/workloads.js';
@@ -45,22 +45,5 @@ test('no part of a secret value is shown, wherever the secret is in it', () => {
   ] as const;
   for (const [summary, text] of cases) {
     assert.equal(summary.text, text);
-    assert.equal(describePrevious(summary, summarise('plain')), undefined);
-    assert.equal(describePrevious(summarise('plain'), summary), undefined);
   }
-});
-
-test('the previous value of a long line is the part that differs', () => {
-  const was = (before: object, after: object) =>
-    describePrevious(summarise(JSON.stringify(before)), summarise(JSON.stringify(after)));
-  const route = { upstream: 'shop', status: 1, tags: [] };
-  assert.equal(was(route, { ...route, status: 0 }), '…"status": 1');
-  assert.equal(was(route, route), undefined);
-  assert.equal(was(route, { upstream: 'shop', added: 1, status: 1, tags: [] }), undefined);
-});
-
-test('a change of white space is named, unless the line is only the beginning of the value', () => {
-  assert.equal(describePrevious(summarise('info '), summarise('info')), '(other white space)');
-  const long = 'x'.repeat(500);
-  assert.equal(describePrevious(summarise(long), summarise(`${long}y`)), undefined);
 });
