@@ -338,7 +338,7 @@ describe('the deletion of one key', () => {
       const kv = { key: Buffer.from(name), value: Buffer.from('v'), lease: 0n, version: 1, createRevision };
       const event =
         revision === createRevision
-          ? { type: Event_EventType.PUT, kv: { ...kv, modRevision: revision } }
+          ? { type: Event_EventType.PUT, kv: { ...kv, modRevision: revision }, prevKv: undefined }
           : {
               type: Event_EventType.DELETE,
               kv: { ...kv, modRevision: revision, createRevision: 0, version: 0 },
