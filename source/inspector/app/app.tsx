@@ -4,6 +4,8 @@ import { PlainLines } from '../components/line.js';
 import { CaretContext } from '../components/prompt.js';
 import { SkinContext } from '../components/skin-context.js';
 import { batchUpdates, StoreContext, useAppState } from '../components/use-app-state.js';
+import type { KeyPress } from '../keymap/binding.js';
+import { answerAction } from './input/hint-life.js';
 import { type Input, parseInput, parsePaste } from './input/input.js';
 import { handleKey, isTyping, separateEscape } from './input/keyboard.js';
 import { createNotice } from './reduce.js';
@@ -23,25 +25,26 @@ export interface AppProps {
 
 const pasteIgnored = createNotice('warning', 'Paste ignored: no input field is open. Press / or : first.');
 
+function dispatchPress(runtime: Runtime, press: KeyPress): void {
+  for (const each of separateEscape(runtime.getState(), press)) {
+    // Text that was typed ahead or pasted must not answer a plan that nobody has seen.
+    const isEarly = (each.text !== '' || each.name === 'return') && runtime.hasUnseenPlan;
+    for (const event of isEarly ? [] : handleKey(runtime.getState(), each)) {
+      runtime.dispatch(event);
+    }
+  }
+}
+
 function dispatchInput(runtime: Runtime, { presses, isPaste }: Input): void {
   if (!runtime.getState().ui.hasInput) {
     runtime.dispatch({ to: 'ui', event: { type: 'input-began' } });
   }
   for (const press of presses) {
-    if (runtime.getState().ui.keyAdvice !== undefined) {
-      runtime.dispatch({ to: 'ui', event: { type: 'key-explained', text: undefined } });
-    }
     if (isPaste && !isTyping(runtime.getState())) {
-      runtime.dispatch(pasteIgnored);
+      answerAction(runtime, () => runtime.dispatch(pasteIgnored));
       return;
     }
-    for (const each of separateEscape(runtime.getState(), press)) {
-      // Text that was typed ahead or pasted must not answer a plan that nobody has seen.
-      const isEarly = (each.text !== '' || each.name === 'return') && runtime.hasUnseenPlan;
-      for (const event of isEarly ? [] : handleKey(runtime.getState(), each)) {
-        runtime.dispatch(event);
-      }
-    }
+    answerAction(runtime, () => dispatchPress(runtime, press));
   }
 }
 

@@ -18,6 +18,7 @@ import type { SessionFacts } from '../state/session.js';
 import { App } from './app.js';
 import { finishStep, isHangup } from './finish-step.js';
 import { openMouseInput } from './input/mouse/input.js';
+import { answerAction } from './input/hint-life.js';
 import { handleMouse } from './input/mouse/mouse.js';
 import { mouseOffSequence, mouseOnSequence } from './input/mouse/reports.js';
 import { describeUnfinishedStep } from './input/quit-question.js';
@@ -373,7 +374,7 @@ function followMouse(runtime: Runtime, { stdin, stdout, environment }: Inspector
   }
   const input = openMouseInput(
     stdin,
-    (report) => handleMouse(runtime, report),
+    (report) => answerAction(runtime, () => handleMouse(runtime, report)),
     () => runtime.dispatch({ to: 'ui', event: { type: 'light-background-found' } }),
   );
   const applyMouseSetting = (): void => {

@@ -72,8 +72,8 @@ export interface UiState extends CommandState, LeavingState, SettingsState {
   /** The notice on the screen. */
   readonly toast: Notice | undefined;
   /**
-   * Says where the last shortcut works, if it did nothing. The next key press removes it, and it displaces no
-   * notice.
+   * The hint that answers the operator's last action, such as why a shortcut did nothing. The next action removes
+   * it, and it displaces no notice.
    */
   readonly keyAdvice: Notice | undefined;
   /** The latest notices, oldest first. */
@@ -106,6 +106,8 @@ export type UiEvent =
   | { readonly type: 'split-held'; readonly isHeld: boolean }
   | { readonly type: 'toast-dismissed' }
   | { readonly type: 'key-explained'; readonly text: string | undefined }
+  /** The notice on the screen is a hint, so the notice that it has displaced returns. */
+  | { readonly type: 'hint-given'; readonly displaced: Notice | undefined }
   | { readonly type: 'reader-filtered'; readonly filter: string; readonly isTyping: boolean }
   | { readonly type: 'reader-closed' }
   | { readonly type: 'help-listed'; readonly help: OpenHelp }
@@ -299,6 +301,8 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
         keyAdvice:
           event.text === undefined ? undefined : { tone: 'warning', text: event.text, sinceMs: state.nowMs },
       };
+    case 'hint-given':
+      return { ...state, keyAdvice: state.toast, toast: event.displaced };
     case 'caret-placed':
       return { ...state, afterCaret: event.afterCaret };
     case 'reader-opened':

@@ -68,7 +68,6 @@ for (const version of oldestAndNewest) {
     shell.type('6\r');
     await shell.see(/The screen shows the past/u);
     shell.type('1');
-    shell.type('\x1b');
     await shell.unsee('The screen shows the past');
     shell.type('\x1b');
     await shell.unsee('PAST');

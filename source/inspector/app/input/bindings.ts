@@ -53,14 +53,10 @@ const returnToNow: readonly AppEvent[] = [
 ];
 
 /**
- * Each escape leaves one thing: the notice, then the past or the search for a moment, then the pane. Value and
- * Watch are left before the past, because they show a detail of the pane that opened them.
+ * Each escape leaves one thing: the past or the search for a moment, then the pane. Value and Watch are left
+ * before the past, because they show a detail of the pane that opened them.
  */
 function leaveNearest(state: AppState): readonly AppEvent[] {
-  const dismissed = dismissNotice(state);
-  if (dismissed.length > 0) {
-    return dismissed;
-  }
   const { focus, openers, returns, moment } = state.ui;
   const opener = returns.at(-1) ?? openers.at(-1);
   const isPast = moment !== undefined || state.time.search !== undefined;
@@ -225,8 +221,8 @@ export const globalBindings: readonly AppBinding[] = [
   {
     keys: ['escape'],
     action: 'app.dismiss',
-    description: 'cancel a read, dismiss the notice, or go back: to the present, or to the previous pane',
-    run: leaveNearest,
+    description: 'cancel a read, or go back: to the present, or to the previous pane; also dismisses the notice',
+    run: (state) => [...dismissNotice(state), ...leaveNearest(state)],
   },
   {
     keys: ['?'],

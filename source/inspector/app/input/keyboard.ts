@@ -1,7 +1,7 @@
 /** Sends each key press to what is in front: a question, a page, the palette, a dialog or a pane. */
 
 import { isEditingKey } from '../../components/text-field.js';
-import { chooseBinding, type KeyPress, offeredBindings } from '../../keymap/binding.js';
+import { chooseBinding, type KeyPress, offeredBindings, type ShortcutRefusal } from '../../keymap/binding.js';
 import { findBinding, pressesOf } from '../../keymap/key-press.js';
 import { isForeignLetter, latinPress } from '../../keymap/latin-keys.js';
 import { defaultPageSize, findListStep, isNavigationKey } from '../../keymap/list-bindings.js';
@@ -34,7 +34,7 @@ import {
   listPaneShortcuts,
   renderRefusal,
 } from './shortcuts.js';
-import { explainUnusedKey, findAdvice } from './unused-key.js';
+import { explainUnusedKey, findAdvice, findHabitAdvice } from './unused-key.js';
 
 /** True while key presses type text: a command, a filter, or the name of a cluster. */
 export function isTyping(state: AppState): boolean {
@@ -108,8 +108,8 @@ function scrollByLetter(press: KeyPress): readonly AppEvent[] {
   return by === undefined ? [] : [{ to: 'ui', event: { type: 'dialog-scrolled', by } }];
 }
 
-const findWorkingAdvice = (state: AppState, press: KeyPress): string | undefined =>
-  renderRefusal(state, listPaneShortcuts(state), findAdvice(state, press) ?? '') || undefined;
+const renderAdvice = (state: AppState, advice: ShortcutRefusal = ''): string | undefined =>
+  renderRefusal(state, listPaneShortcuts(state), advice) || undefined;
 
 function explainKey(state: AppState, press: KeyPress): AppEvent {
   if (isForeignLetter(press)) {
@@ -118,20 +118,23 @@ function explainKey(state: AppState, press: KeyPress): AppEvent {
       `There is no shortcut ${press.name}: switch the keyboard to Latin letters.`,
     );
   }
-  const text = findWorkingAdvice(state, press) ?? explainUnusedKey(state, press);
+  const text = renderAdvice(state, findAdvice(state, press)) ?? explainUnusedKey(state, press);
   return { to: 'ui', event: { type: 'key-explained', text } };
 }
 
-/** In k9s, ctrl+d deletes. The advice is shown once, because other users page with this shortcut. */
-function adviseOnPageDown(state: AppState, press: KeyPress, move: readonly AppEvent[]): readonly AppEvent[] {
-  if (press.name !== 'ctrl+d' || isTyping(state)) {
+/**
+ * Advises on a shortcut that works, but may have been meant as something else. In k9s, ctrl+d deletes. That advice is
+ * shown once, because other users page with this shortcut.
+ */
+function adviseOnHabit(state: AppState, press: KeyPress, events: readonly AppEvent[]): readonly AppEvent[] {
+  const advice = findHabitAdvice(state, press);
+  if (advice === undefined) {
     return [];
   }
-  const moved = move.reduce((before, event) => reduceApp(before, event).state, state);
-  const text = findWorkingAdvice(moved, press);
-  return text === undefined || state.ui.notices.some((notice) => notice.text === text)
-    ? []
-    : [createNotice('warning', text)];
+  const after = events.reduce((before, event) => reduceApp(before, event).state, state);
+  const text = renderAdvice(after, advice);
+  const isKnown = press.name === 'ctrl+d' && state.ui.notices.some((notice) => notice.text === text);
+  return text === undefined || isKnown ? [] : [createNotice('warning', text)];
 }
 
 /** Shortcuts that always work, also in dialogs and text fields. */
@@ -210,10 +213,15 @@ function routeKey(state: AppState, typedPress: KeyPress): readonly AppEvent[] {
   if (dialog !== undefined) {
     return handleDialogKey(state, dialog, press);
   }
-  const events = typeIntoField(state, state.ui.focus, press) ??
-    runShortcut(state, listPaneShortcuts(state), press) ?? [explainKey(state, press)];
-  return [
-    ...events,
-    ...(press.name === 'escape' ? dismissNotice(state) : adviseOnPageDown(state, press, events)),
-  ];
+  const events = handlePaneKey(state, press);
+  return press.name === 'escape' ? [...dismissNotice(state), ...events] : events;
+}
+
+function handlePaneKey(state: AppState, press: KeyPress): readonly AppEvent[] {
+  const typed = typeIntoField(state, state.ui.focus, press);
+  if (typed !== undefined) {
+    return typed;
+  }
+  const events = runShortcut(state, listPaneShortcuts(state), press);
+  return events === undefined ? [explainKey(state, press)] : [...events, ...adviseOnHabit(state, press, events)];
 }

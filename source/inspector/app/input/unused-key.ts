@@ -48,8 +48,6 @@ const rowsMax = 2;
 /** The replacement for a shortcut from k9s, lazygit or an earlier release, by pane and shortcut. */
 const advice: Readonly<Record<string, ShortcutRefusal>> = {
   'keys d': [advise('delete', 'to delete the selection (shows a plan first)'), advise('y', 'for its value')],
-  'keys ctrl+d': ['ctrl+d moves a page down.', advise('delete', 'to delete; a plan is shown first')],
-  'objects ctrl+d': 'ctrl+d moves a page down. To delete, use kubectl, or press v and then Del.',
   'objects p': [advise('P', 'to show only unhealthy objects'), 'p tails the pods in Overview and Watch.'],
   'watch o': [advise('T', 'to go to the key in the tree')],
   'watch r': [advise('B', 'to see what changes most')],
@@ -67,6 +65,16 @@ const advice: Readonly<Record<string, ShortcutRefusal>> = {
 
 export const findAdvice = ({ ui }: AppState, press: KeyPress): ShortcutRefusal | undefined =>
   advice[`${ui.focus} ${press.name}`];
+
+/** The advice for a shortcut that works, but does something else in other programs. */
+const habitAdvice: Readonly<Record<string, ShortcutRefusal>> = {
+  'keys ctrl+d': ['ctrl+d moves a page down.', advise('delete', 'to delete; a plan is shown first')],
+  'objects ctrl+d': 'ctrl+d moves a page down. To delete, use kubectl, or press v and then Del.',
+  'keys r': ['r reloads the keys.', advise('M', 'to rename or move the selection')],
+};
+
+export const findHabitAdvice = ({ ui }: AppState, press: KeyPress): ShortcutRefusal | undefined =>
+  habitAdvice[`${ui.focus} ${press.name}`];
 
 export function explainUnusedKey(state: AppState, press: KeyPress): string {
   const { focus, columns } = state.ui;

@@ -33,8 +33,8 @@ function selectKeyTarget(state: AppState): string | undefined {
 
 const selectProgress = (state: AppState): string | undefined => findPendingView(state)?.progress;
 
-const selectCoveredNotice = ({ ui: { reader, toast } }: AppState) =>
-  reader !== undefined && isFullScreenPage(reader.page) ? toast : undefined;
+const selectCoveredNotice = ({ ui: { reader, keyAdvice, toast } }: AppState) =>
+  reader !== undefined && isFullScreenPage(reader.page) ? (keyAdvice ?? toast) : undefined;
 
 /** The bottom line: a pending view, a notice that a page covers, or hints for the shortcuts that work now. */
 export function Footer({ columns }: FooterProps): ReactNode {

@@ -13,7 +13,7 @@ import { findListStep } from '../../../../source/inspector/keymap/list-bindings.
 import { type PaneId, paneIds } from '../../../../source/inspector/state/intent.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
-import { withScreen } from '../../../support/inspector/harness.js';
+import { type Screen, withScreen } from '../../../support/inspector/harness.js';
 import { captureState, kubernetesKeys, pressKeys } from './sessions.js';
 
 /** The keys of a pane on a cluster that this program has not started. */
@@ -127,4 +127,26 @@ describe('a key that does nothing', () => {
       assert.match(screen.frame, /A note\./u);
     });
   });
+});
+
+describe('a hint', () => {
+  for (const [name, act, hint] of [
+    ['for a refused shortcut', (screen) => screen.press('A'), /type a part of a key first/u],
+    ['for a habit from k9s', (screen) => screen.press('ctrl+d'), /ctrl\+d moves a page down/u],
+    ['for r, which does not rename', (screen) => screen.press('r'), /r reloads the keys\. Press M to rename/u],
+    ['from a pane', (screen) => screen.type(':at yesterdayish\r'), /neither a revision nor a time/u],
+  ] as const satisfies readonly (readonly [string, (screen: Screen) => Promise<void>, RegExp])[]) {
+    test(`${name} ends with the next key or click, and hides no notice`, async () => {
+      for (const next of [(screen: Screen) => screen.press('/'), (screen: Screen) => screen.click(5, 4)]) {
+        await withScreen({ client: new FakeClient(demoCluster).up(), notes: ['A note.'] }, async (screen) => {
+          await screen.press('1');
+          await act(screen);
+          assert.match(screen.frame, hint);
+          await next(screen);
+          assert.doesNotMatch(screen.frame, hint);
+          assert.match(screen.frame, /A note\./u);
+        });
+      }
+    });
+  }
 });

@@ -65,6 +65,16 @@ describe('escape', () => {
     }
   });
 
+  test('goes back while a hint or a notice is shown', () =>
+    withScreen({ client: new FakeClient(objectsCluster).up(), notes: ['A note.'] }, async (screen) => {
+      const { runtime } = screen.inspector;
+      await screen.press('1', '4', '6', '[', ']', ']');
+      assert.match(screen.frame, /no place to go forward to[\s\S]*A note\./u);
+      await screen.press('escape');
+      assert.equal(runtime.getState().ui.focus, 'members');
+      assert.doesNotMatch(screen.frame, /no place to go|A note/u);
+    }));
+
   test('still ends at the first pane after a switch to another cluster', async () => {
     const state = resetApp(await capture('overview', '7', 'v'));
     assert.equal(state.ui.focus, 'keys');
