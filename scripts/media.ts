@@ -137,7 +137,7 @@ async function loseMember(terminal: Terminal): Promise<void> {
     terminal.type(down);
     await terminal.see(/❯.* follower /u);
   }
-  terminal.type('K');
+  terminal.type('K\r');
   await terminal.see('2 of 3');
   await showPane(terminal, '5', 'Triage');
   await terminal.see(/❯.*member-down[\s\S]*In Members/u);
@@ -167,7 +167,7 @@ async function showGraphs(terminal: Terminal): Promise<void> {
   await showPane(terminal, '4', 'Members');
   await awaitBars(terminal, 10);
   await selectMember(terminal, /❯.* leader /u);
-  terminal.type('K');
+  terminal.type('K\r');
   await terminal.see(/2 of 3 members responding.*became the leader.*stopped responding/su);
   terminal.type('s');
   await terminal.see('3 of 3 members responding');

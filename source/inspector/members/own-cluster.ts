@@ -22,7 +22,11 @@ export interface OwnState extends OwnCluster {
 export type OwnDialog =
   /** The network between one member and each other member. */
   | { readonly kind: 'network'; readonly name: string; readonly cursor: number }
-  | { readonly kind: 'drills'; readonly cursor: number };
+  | { readonly kind: 'drills'; readonly cursor: number }
+  /** The question before a member is taken out of service. */
+  | { readonly kind: 'order'; readonly name: string; readonly order: DisruptiveOrder };
+
+export type DisruptiveOrder = Exclude<ProcessOrder, 'start' | 'resume'>;
 
 /** Something to watch for. `isSeen` says whether the evidence shows it; some things only the operator can see. */
 export interface Sign {
@@ -63,8 +67,9 @@ export type OwnEvent =
       readonly nowMs: number;
     }
   | { readonly type: 'order-wanted'; readonly order: ProcessOrder }
+  | { readonly type: 'order-confirmed' }
   | { readonly type: 'orders-ended'; readonly orders: readonly Order[]; readonly problem: string | undefined }
-  | { readonly type: 'own-dialog-opened'; readonly kind: OwnDialog['kind'] }
+  | { readonly type: 'own-dialog-opened'; readonly kind: 'network' | 'drills' }
   | { readonly type: 'own-dialog-moved'; readonly by: number }
   | { readonly type: 'own-dialog-left' }
   /** Cuts the network to the member at the cursor, or to all, or joins it again. */
@@ -113,9 +118,11 @@ export function reduceOwn(
         [{ type: 'refresh-members' }],
       );
     case 'order-wanted':
-      return selected === undefined
-        ? step(own)
-        : step(own, [{ type: 'carry-out', orders: [{ type: event.order, name: selected.name }] }]);
+      return selected === undefined ? step(own) : requestOrder(own, event.order, selected.name);
+    case 'order-confirmed':
+      return own.dialog?.kind === 'order'
+        ? carryOut({ ...own, dialog: undefined }, own.dialog.order, own.dialog.name)
+        : step(own);
     case 'orders-ended':
       return endOrders(own, event);
     case 'own-dialog-opened':
@@ -147,6 +154,15 @@ export function reduceOwn(
   }
 }
 
+const carryOut = (own: OwnState, type: ProcessOrder, name: string): OwnStep =>
+  step(own, [{ type: 'carry-out', orders: [{ type, name }] }]);
+
+/** Only an order that brings a member back runs without a question. */
+const requestOrder = (own: OwnState, order: ProcessOrder, name: string): OwnStep =>
+  order === 'start' || order === 'resume'
+    ? carryOut(own, order, name)
+    : step({ ...own, dialog: { kind: 'order', name, order } });
+
 /** Returns the first drill that can begin. */
 const findFirstDrill = (own: OwnState): number =>
   Math.max(
@@ -155,6 +171,9 @@ const findFirstDrill = (own: OwnState): number =>
   );
 
 function moveDialog(own: OwnState, dialog: OwnDialog, by: number): OwnDialog {
+  if (dialog.kind === 'order') {
+    return dialog;
+  }
   const count = dialog.kind === 'drills' ? drills.length : own.members.length - 1;
   return { ...dialog, cursor: clampIndex(dialog.cursor + by, count) };
 }

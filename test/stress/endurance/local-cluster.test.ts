@@ -47,12 +47,12 @@ test('variables for another etcd in the shell do not change a local cluster', as
 
 test('members are killed, started, paused and cut off from the Members pane', async (t) => {
   const shell = await openMembers(t);
-  shell.type('K');
+  shell.type('K\r');
   await shell.see(/✖ local1 +killed/u);
   await shell.see(/local[23] +leader/u);
   shell.type('s');
   await shell.see(/● local1 +follower/u);
-  shell.type(' ');
+  shell.type(' \r');
   await shell.see(/✖ local1 +paused/u);
   shell.type(' ');
   await shell.see(/● local1 +follower/u);
@@ -75,9 +75,9 @@ test('a cluster whose inspector is killed leaves nothing behind, not even a paus
   const shell = await openMembers(t);
   const program = await shell.programPid();
   const members = membersOf(program);
-  shell.type(' ');
+  shell.type(' \r');
   await shell.see(/✖ local1 +paused/u);
-  shell.type('js');
+  shell.type('js\r');
   await shell.see(/✖ local2 +stopped/u);
   assert.equal(temporaryData(shell.directory).length, 1);
   const helpers = childrenOf(program);

@@ -35,7 +35,7 @@ for (const size of sizes) {
       await screen.press('x');
       await screen.press('down', 'return');
       assertGolden(screen, `own-network-${name}`);
-      await screen.press('escape', 'K', 'down', 'down', 'space');
+      await screen.press('escape', 'K', 'return', 'down', 'down', 'space', 'y');
       await screen.advance(3_000);
       assertGolden(screen, `own-members-${name}`);
       assert.deepEqual(cluster.orders, [
@@ -50,6 +50,30 @@ for (const size of sizes) {
         { type: 'start', name: 'm1' },
       ]);
       assert.match(screen.frame, /3 of 3 members responding/u);
+    });
+  });
+
+  test(`own members at ${name}: no key takes a member out of service without a dialog`, async () => {
+    await withOwnCluster(size, async (screen, cluster) => {
+      for (const [key, question] of [
+        ['s', /Stop m1\?/u],
+        ['K', /Kill m1\?/u],
+        ['space', /Pause m1\?/u],
+        ['S', /Restart m1\?/u],
+        ['x', /Network of m1/u],
+      ] as const) {
+        await screen.press(key);
+        assert.match(screen.frame, question);
+        assert.doesNotMatch(screen.frame, /no quorum/u);
+        await screen.press('escape');
+      }
+      await screen.press('s', 's', 'n');
+      assert.deepEqual(cluster.orders, []);
+      await screen.press('s', 'return', 'down');
+      await screen.advance(3_000);
+      await screen.press('K');
+      assert.match(screen.frame, /Without m2 the cluster has no quorum/u);
+      assert.deepEqual(cluster.orders, [{ type: 'stop', name: 'm1' }]);
     });
   });
 

@@ -1,11 +1,12 @@
 import type { Row } from '../../../../base/text/row.js';
 import { span } from '../../../../base/text/rows.js';
+import { capitalize } from '../../../../base/text/sentence.js';
 import type { DialogModel, PaneSize } from '../../../components/pane-model.js';
 import { paragraph } from '../../../components/plan-rows.js';
 import type { Binding } from '../../../keymap/binding.js';
 import { listBindings } from '../../../keymap/list-bindings.js';
 import { drills } from '../../drills.js';
-import { explainNoDrill, listOthers, type OwnDialog, type OwnState } from '../../own-cluster.js';
+import { type DisruptiveOrder, explainNoDrill, listOthers, type OwnDialog, type OwnState } from '../../own-cluster.js';
 import type { MembersEvent, MembersState } from '../../reduce.js';
 
 type MembersDialog = DialogModel<MembersState, MembersEvent>;
@@ -23,14 +24,64 @@ const leave: MembersBinding = {
   run: () => [{ type: 'own-dialog-left' }],
 };
 
-export function ownDialog({ own }: MembersState, { columns }: PaneSize): MembersDialog | undefined {
+export function ownDialog({ own, evidence }: MembersState, { columns }: PaneSize): MembersDialog | undefined {
   const { dialog } = own ?? {};
   if (own === undefined || dialog === undefined) {
     return undefined;
   }
-  return dialog.kind === 'drills'
-    ? drillsView(own, dialog.cursor, columns)
-    : networkView(own, dialog, columns);
+  switch (dialog.kind) {
+    case 'drills':
+      return drillsView(own, dialog.cursor, columns);
+    case 'network':
+      return networkView(own, dialog, columns);
+    case 'order':
+      return orderView(dialog, warnOfQuorum(own, evidence, dialog.name), columns);
+  }
+}
+
+const orderEffects: Readonly<Record<DisruptiveOrder, string>> = {
+  stop: 'The process shuts down, and keeps its data. Afterwards, s starts it again.',
+  kill: 'The process ends at once, as in a power cut, and keeps its data. Afterwards, s starts it again.',
+  pause: 'The process freezes, and responds to nobody. Afterwards, space resumes it.',
+  restart: 'The process shuts down, and starts again with its data.',
+};
+
+/** Counts the processes, because the evidence may be older than the last order. */
+function warnOfQuorum(own: OwnState, evidence: MembersState['evidence'], name: string): string | undefined {
+  const voters = evidence?.members.filter(({ isLearner }) => !isLearner) ?? [];
+  const isOut = (voter: string): boolean =>
+    voter === name || own.members.some((member) => member.name === voter && member.state !== 'running');
+  if (voters.filter((voter) => !isOut(voter.name)).length > voters.length / 2) {
+    return undefined;
+  }
+  return own.members.length === 1
+    ? `${name} is the only member, so nothing can be read or written until it is back.`
+    : `Without ${name} the cluster has no quorum, and accepts no writes.`;
+}
+
+function orderView(
+  { name, order }: Extract<OwnDialog, { kind: 'order' }>,
+  warning: string | undefined,
+  columns: number,
+): MembersDialog {
+  return {
+    title: [span(`${capitalize(order)} ${name}?`, 'plain', true)],
+    tone: 'warning',
+    lines: [
+      ...paragraph(orderEffects[order], columns),
+      ...(warning === undefined ? [] : paragraph(warning, columns, 'warning')),
+    ],
+    bindings: [
+      {
+        keys: ['return', 'y'],
+        action: 'own.confirm',
+        description: `${order} the member`,
+        hint: order,
+        run: () => [{ type: 'order-confirmed' }],
+      },
+      { ...leave, keys: ['escape', 'n'], hint: 'cancel' },
+    ],
+  };
 }
 
 const cursorSpan = (isSelected: boolean) => span(isSelected ? '❯ ' : '  ', 'accent');
