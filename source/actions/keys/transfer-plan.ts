@@ -222,9 +222,9 @@ export const recallTransfer = (request: TransferRequest, revision: number): Plan
   list: (ports) => listPuts(ports, { ...request, revision }),
 });
 
-function describeWork(transfer: Transfer, count: number, { volume, replaced }: PutTally): ChangeWork {
+function describeWork(transfer: Transfer, count: number, { volume, replaced, leased }: PutTally): ChangeWork {
   const { change, source, revision } = transfer;
-  const wayBack = { revision, isOnlyCopy: replaced > 0 };
+  const wayBack = { revision, isOnlyCopy: replaced > 0, hasNoLease: leased === 0 };
   // Each change checks that its source still has the lease, so a lease that ends holds up no other key.
   const work = { identity: identify(transfer), revision, count, volume, leases: [], wayBack };
   return change === 'copy'

@@ -25,10 +25,13 @@ function changesOneKeyReversibly(step: PlanStep): boolean {
       if (step.details['planned'] !== 1 || wayBack === 'none') {
         return false;
       }
-      // A move changes two keys. A copy or an import that replaces a value may also replace a lease.
-      return step.change === 'delete'
-        ? wayBack.hasNoLease === true
-        : ['copy', 'import'].includes(step.change) && !wayBack.isOnlyCopy;
+      if (step.change === 'delete') {
+        return wayBack.hasNoLease === true;
+      }
+      // A write that replaces a value may also replace a lease. A move also deletes its source.
+      const canBeUndone =
+        step.change === 'move' ? wayBack.hasNoLease === true : ['copy', 'import'].includes(step.change);
+      return canBeUndone && !wayBack.isOnlyCopy;
     }
     default:
       return false;

@@ -9,7 +9,7 @@ import {
   RequestOp,
   TxnRequest,
 } from '../../../../proto/generated/etcdserverpb.js';
-import { selectPrefix } from '../../../../source/actions/edit/selection.js';
+import { selectKey, selectPrefix } from '../../../../source/actions/edit/selection.js';
 import { planWrite, type WritePlanResult } from '../../../../source/actions/edit/write-plan.js';
 import { countDeletion, planDeletion } from '../../../../source/actions/keys/delete-plan.js';
 import { prepareImport } from '../../../../source/actions/keys/import-plan.js';
@@ -19,6 +19,7 @@ import { draftTxn } from '../../../../source/actions/keys/txn-plan.js';
 import type { PlanResult } from '../../../../source/actions/plans/plan.js';
 import { restoreKeys } from '../../../../source/actions/plans/restore-keys-step.js';
 import { type MaintenancePorts, type RunResult, runPlan } from '../../../../source/actions/plans/run.js';
+import { acceptsShortConfirmation } from '../../../../source/actions/plans/short-confirmation.js';
 import { collectPlanEvidence } from '../../../../source/actions/prepare/prepare-plan.js';
 import { prepareRequest } from '../../../../source/actions/prepare/prepare-request.js';
 import { fromBytes, toBytes } from '../../../../source/base/bytes/byte-string.js';
@@ -233,6 +234,20 @@ const cases: Readonly<Record<string, (cluster: Cluster, t: TestContext) => Promi
     await cluster.put({ '/a/old': '1' });
     assert.deepEqual(await runAfter({ '/a/new': '1' }), ['failed', ['/a/new', '/a/old']]);
     assert.deepEqual(await runAfter({ '/b': '1' }), ['done', ['/b']]);
+  },
+
+  'y confirms a rename only for one key that has no lease, and replaces nothing': async (cluster) => {
+    const takesYes = async (source: TransferRequest['source'], target: string) => {
+      const planned = await cluster.planTransfer('move', { source, target, overwrites: true });
+      assert.ok(planned.kind === 'plan');
+      return acceptsShortConfirmation(planned.plan);
+    };
+    await cluster.put({ '/a/x': '1', '/a/y': '2' });
+    await cluster.put({ '/lock': '1' }, (await cluster.client.lease.grant({ TTL: 600 })).ID);
+    assert.equal(await takesYes(selectKey('/a/x'), '/a/z'), true);
+    assert.equal(await takesYes(selectKey('/a/x'), '/a/y'), false);
+    assert.equal(await takesYes(selectKey('/lock'), '/lock2'), false);
+    assert.equal(await takesYes(selectPrefix('/a/'), '/b/'), false);
   },
 
   'undelete keeps each key that exists again, and restores the others': async (cluster) => {
