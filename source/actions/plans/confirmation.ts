@@ -40,6 +40,10 @@ export function isNamedLikeMember({ action, confirmation, evidence }: Maintenanc
   );
 }
 
+/** The sentence before the prompt of a plan that `isNamedLikeMember`. */
+export const stateClusterName = ({ confirmation }: MaintenancePlan): string =>
+  `The cluster's name is ${safeText(confirmation)}.`;
+
 /** The inspector's header names a cluster at a loopback address after this host's member, so its dialogs accept that name too. */
 export function findHostAlias(
   contextName: string,

@@ -1,6 +1,6 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { shellWord } from '../../../node-core/shared/shell-word.js';
-import { isNamedLikeMember } from '../../actions/plans/confirmation.js';
+import { isNamedLikeMember, stateClusterName } from '../../actions/plans/confirmation.js';
 import { listDoubts, type MaintenancePlan, type PlanDraft } from '../../actions/plans/plan.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { renderForCaller } from '../../messages/caller.js';
@@ -33,10 +33,10 @@ export async function confirmPlan(plan: MaintenancePlan, io: CommandIo): Promise
       `cannot ask for confirmation without a terminal; read the plan with --dry-run, then add ${listDoubts(plan).length === 0 ? '--yes' : `--confirm ${shellWord(plan.confirmation)}`}`,
     );
   }
-  const declined = `not confirmed: the answer was not ${plan.confirmation}; nothing was done`;
-  const note = isNamedLikeMember(plan)
-    ? "This asks for the cluster's name. The cluster is named after one of its members.\n"
-    : '';
+  const isAmbiguous = isNamedLikeMember(plan);
+  const wanted = isAmbiguous ? `${plan.confirmation}, the cluster's name` : plan.confirmation;
+  const declined = `not confirmed: the answer was not ${wanted}; nothing was done`;
+  const note = isAmbiguous ? `${stateClusterName(plan)} ` : '';
   const typed = await (io.screen?.askName() ??
     askLine(`${note}Type ${plan.confirmation} to confirm: `, declined, io));
   if (typed.trim() !== plan.confirmation) {

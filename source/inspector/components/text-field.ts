@@ -12,7 +12,6 @@ export interface TextField {
   readonly syntax?: string;
 }
 
-export const clusterNameHint: Pick<TextField, 'syntax'> = { syntax: "the cluster's name" };
 
 /** The field of a list's filter. Only Kubernetes objects have labels. */
 export const filterField = (text: string, hasLabels: boolean): TextField => ({

@@ -1,14 +1,15 @@
-import { isNamedLikeMember } from '../../../actions/plans/confirmation.js';
+import { isNamedLikeMember, stateClusterName } from '../../../actions/plans/confirmation.js';
 import { canRun, changesCluster, type MaintenancePlan } from '../../../actions/plans/plan.js';
 import { nameCluster } from '../../../actions/plans/plan-sections.js';
 import { acceptsShortConfirmation, shortConfirmation } from '../../../actions/plans/short-confirmation.js';
+import { cellWidth } from '../../../base/text/cells.js';
+import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { CommandFlags } from '../../../messages/command-flags.js';
 import type { DialogModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { messageRows, paragraph } from '../../components/plan-rows.js';
 import { allowChangesBinding, readOnlyRows } from '../../components/read-only.js';
-import { clusterNameHint } from '../../components/text-field.js';
 import type { ActionsDialog } from '../dialog.js';
 import { actionItems, type PlannedId } from '../list.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
@@ -148,12 +149,32 @@ function listConfirmBindings(
   ];
 }
 
+/** A cluster that is named after a member says so in the label, or above it if the name is long. */
+function askConfirmation(
+  { plan, isMistyped }: Extract<ActionsDialog, { kind: 'confirm' }>,
+  width: number,
+): { readonly label: string; readonly rows: readonly Row[] } {
+  const isShort = acceptsShortConfirmation(plan);
+  const name = isShort ? shortConfirmation : safeText(plan.confirmation);
+  const request = `Type ${name} to confirm:`;
+  if (isShort || !isNamedLikeMember(plan)) {
+    return { label: isMistyped === true ? `Not started: this is not ${name}:` : request, rows: [] };
+  }
+  const explained = `${stateClusterName(plan)} ${request}`;
+  const fits = cellWidth(`${explained} ${name}▏`) <= width;
+  const label = fits ? explained : request;
+  return {
+    label: isMistyped === true ? `Not started: the cluster's name is ${name}:` : label,
+    rows: fits ? [] : paragraph(stateClusterName(plan), width, 'accent'),
+  };
+}
+
 function confirmView(
   dialog: Extract<ActionsDialog, { kind: 'confirm' }>,
   state: ActionsState,
   width: number,
 ): ActionsDialogView {
-  const { plan, typed, isMistyped } = dialog;
+  const { plan } = dialog;
   const { commandFlags: flags } = state;
   const details = detailRows(dialog, flags, width);
   if (dialog.showsDetails === true) {
@@ -161,9 +182,7 @@ function confirmView(
   }
   const problems = problemRows(plan, flags, width);
   const isOnlyShown = !state.isWritable && changesCluster(plan);
-  const name = acceptsShortConfirmation(plan) ? shortConfirmation : safeText(plan.confirmation);
-  const label = isMistyped === true ? `Not started: this is not ${name}:` : `Type ${name} to confirm:`;
-  const hint = name !== shortConfirmation && isNamedLikeMember(plan) && clusterNameHint;
+  const question = asksForName(state, plan) ? askConfirmation(dialog, width) : undefined;
   return {
     title: [
       span(plan.title, 'plain', true),
@@ -177,8 +196,9 @@ function confirmView(
       ...(problems.length === 0 ? [] : [...problems, []]),
       ...(canRun(plan) ? [] : nextRows(plan, flags, width)),
       ...planRows(dialog, flags, width),
+      ...(question?.rows ?? []),
     ],
-    ...(asksForName(state, plan) ? { prompt: { label, text: typed, ...hint } } : {}),
+    ...(question && { prompt: { label: question.label, text: dialog.typed } }),
     bindings: listConfirmBindings(plan, isOnlyShown, details.length > 0, state),
   };
 }

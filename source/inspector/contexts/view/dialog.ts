@@ -5,7 +5,7 @@ import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
-import { clusterNameHint, createTypingHandler, type TypingHandler } from '../../components/text-field.js';
+import { createTypingHandler, type TypingHandler } from '../../components/text-field.js';
 import type { Binding } from '../../keymap/binding.js';
 import { unescapePress } from '../../keymap/key-press.js';
 import { listBindings } from '../../keymap/list-bindings.js';
@@ -178,7 +178,7 @@ function permissionView(
       ...paragraph(text, columns),
       ...(isMistyped ? paragraph('That was not the name of this cluster.', columns, 'warning') : []),
     ],
-    prompt: { label: `Type ${safeText(name)} to allow changes:`, text: typed, ...clusterNameHint },
+    prompt: { label: `Type ${safeText(name)} to allow changes:`, text: typed, syntax: "the cluster's name" },
     bindings: [createEnterBinding('allow'), createLeaveBinding('stay read-only')],
   };
 }

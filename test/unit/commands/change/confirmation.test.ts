@@ -115,7 +115,7 @@ test("the prompt says that it asks for the cluster's name only if one of several
     await confirmPlan(plan as unknown as MaintenancePlan, io as unknown as Invocation['io']);
     return String(readBuffered(io.stderr));
   };
-  assert.match(await readPrompt('m1'), /cluster's name.*\nType m1 to confirm/u);
+  assert.match(await readPrompt('m1'), /The cluster's name is m1\. Type m1 to confirm: $/u);
   assert.doesNotMatch(await readPrompt('m1', ['m1']), /cluster's name/u);
   assert.doesNotMatch(await readPrompt('prod'), /cluster's name/u);
 });

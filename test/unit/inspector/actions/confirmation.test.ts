@@ -4,6 +4,8 @@ import { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { planWrite, type WriteFacts, type WriteRequest } from '../../../../source/actions/edit/write-plan.js';
 import type { ClusterPlan, MaintenancePlan } from '../../../../source/actions/plans/plan.js';
 import { cautionCheck, failCheck, passCheck } from '../../../../source/actions/plans/plan-checks.js';
+import { rowText } from '../../../../source/base/text/rows.js';
+import { dialogView } from '../../../../source/inspector/actions/view/dialog.js';
 import { createConfirmation } from '../../../../source/inspector/actions/dialog.js';
 import { initialActions } from '../../../../source/inspector/actions/state.js';
 import { submitText } from '../../../../source/inspector/actions/submit.js';
@@ -66,6 +68,21 @@ for (const [name, plan, isYesEnough] of [
     assert.equal(starts(plan, 'y', false), false);
   });
 }
+
+test('the prompt says that the name of a member stands for the cluster', () => {
+  const draw = (name: string, isMistyped = false) => {
+    const plan = planOf(deletion, leased);
+    const members = plan.evidence?.members.map((member, at) => (at === 0 ? { ...member, name } : member));
+    const named = { ...plan, confirmation: name, evidence: clusterOf(members ?? []) };
+    const dialog = { ...createConfirmation(named), isMistyped };
+    const view = dialogView({ ...initialActions, isWritable: true, dialog }, { columns: 74, rows: 18 }, { nowMs: 0 });
+    return `${rowText(view?.lines.at(-1) ?? [])}\n${view?.prompt?.label}`;
+  };
+  assert.match(draw('infra1'), /\nThe cluster's name is infra1\. Type infra1 to confirm:$/u);
+  assert.match(draw('infra1', true), /\nNot started: the cluster's name is infra1:$/u);
+  const long = 'ip-10-0-1-23.eu-west-1.compute.internal';
+  assert.equal(draw(long), `The cluster's name is ${long}.\nType ${long} to confirm:`);
+});
 
 test('the plan for one key fits 80×24, without its shell commands', () => {
   const text = assertPlanFits(planOf());
