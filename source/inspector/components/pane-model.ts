@@ -60,7 +60,7 @@ export interface PaneModel<State, Event> {
   /** One word: `Keys`. */
   readonly name: string;
   readonly bindings: readonly Binding<State, Event>[];
-  /** Returns what is selected. Its actions get the keys for which `bindings` have no use at the moment. */
+  /** Returns what is selected. Its actions get the keys that `bindings` do not have. */
   subject?(state: State): Subject | undefined;
   /** The keys whose hints come first. About five fit into 80 columns. */
   readonly footer?: readonly string[];

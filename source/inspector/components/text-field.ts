@@ -12,7 +12,6 @@ export interface TextField {
   readonly syntax?: string;
 }
 
-
 /** The field of a list's filter. Only Kubernetes objects have labels. */
 export const filterField = (text: string, hasLabels: boolean): TextField => ({
   label: '/',

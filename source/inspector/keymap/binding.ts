@@ -61,7 +61,10 @@ export interface Binding<State, Event> {
   readonly needs?: 'registry' | 'object';
   /** Returns why the shortcut does nothing now, or undefined if it works. */
   readonly disabled?: (state: State) => ShortcutRefusal | undefined;
-  /** True where the shortcut has nothing to do, and leaves its keys to a later binding without a warning. */
+  /**
+   * True in a view of the pane that has no use for the shortcut, and leaves its keys to the actions on the selection.
+   * It must not depend on the selected row.
+   */
   readonly yields?: (state: State) => boolean;
   readonly run: (state: State) => readonly Event[];
 }

@@ -105,7 +105,7 @@ export type UiEvent =
   | { readonly type: 'input-began' }
   | { readonly type: 'split-held'; readonly isHeld: boolean }
   | { readonly type: 'toast-dismissed' }
-  | { readonly type: 'key-explained'; readonly text: string | undefined }
+  | { readonly type: 'key-explained'; readonly text: string | undefined; readonly tone?: 'ok' }
   /** The notice on the screen is a hint, so the notice that it has displaced returns. */
   | { readonly type: 'hint-given'; readonly displaced: Notice | undefined }
   | { readonly type: 'reader-filtered'; readonly filter: string; readonly isTyping: boolean }
@@ -295,12 +295,10 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
       return { ...state, hidesValues: !state.hidesValues };
     case 'toast-dismissed':
       return { ...state, toast: undefined };
-    case 'key-explained':
-      return {
-        ...state,
-        keyAdvice:
-          event.text === undefined ? undefined : { tone: 'warning', text: event.text, sinceMs: state.nowMs },
-      };
+    case 'key-explained': {
+      const { text, tone = 'warning' } = event;
+      return { ...state, keyAdvice: text === undefined ? undefined : { tone, text, sinceMs: state.nowMs } };
+    }
     case 'hint-given':
       return { ...state, keyAdvice: state.toast, toast: event.displaced };
     case 'caret-placed':

@@ -221,7 +221,8 @@ export const globalBindings: readonly AppBinding[] = [
   {
     keys: ['escape'],
     action: 'app.dismiss',
-    description: 'cancel a read, or go back: to the present, or to the previous pane; also dismisses the notice',
+    description:
+      'cancel a read, or go back: to the present, or to the previous pane; also dismisses the notice',
     run: (state) => [...dismissNotice(state), ...leaveNearest(state)],
   },
   {

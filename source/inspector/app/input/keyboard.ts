@@ -133,8 +133,12 @@ function adviseOnHabit(state: AppState, press: KeyPress, events: readonly AppEve
   }
   const after = events.reduce((before, event) => reduceApp(before, event).state, state);
   const text = renderAdvice(after, advice);
-  const isKnown = press.name === 'ctrl+d' && state.ui.notices.some((notice) => notice.text === text);
-  return text === undefined || isKnown ? [] : [createNotice('warning', text)];
+  if (text === undefined || state.ui.notices.some((notice) => notice.text === text)) {
+    return [];
+  }
+  return press.name === 'ctrl+d'
+    ? [createNotice('warning', text)]
+    : [{ to: 'ui', event: { type: 'key-explained', text, tone: 'ok' } }];
 }
 
 /** Shortcuts that always work, also in dialogs and text fields. */
@@ -223,5 +227,7 @@ function handlePaneKey(state: AppState, press: KeyPress): readonly AppEvent[] {
     return typed;
   }
   const events = runShortcut(state, listPaneShortcuts(state), press);
-  return events === undefined ? [explainKey(state, press)] : [...events, ...adviseOnHabit(state, press, events)];
+  return events === undefined
+    ? [explainKey(state, press)]
+    : [...events, ...adviseOnHabit(state, press, events)];
 }

@@ -69,11 +69,18 @@ export function listSubjectShortcuts(
     .map((binding) => guardBinding(binding, selection.pane));
 }
 
-export const listPaneShortcuts = cacheLast((state: AppState): readonly AppBinding[] => [
-  ...offeredBindings(listPaneBindings(state.ui.focus), state),
-  ...listSubjectShortcuts(selectionOf(state, state.ui.focus)),
-  ...globalBindings,
-]);
+const dropKeys = (binding: AppBinding, taken: readonly string[]): AppBinding =>
+  binding.keys.some((key) => taken.includes(key))
+    ? { ...binding, keys: binding.keys.filter((key) => !taken.includes(key)) }
+    : binding;
+
+/** A pane keeps its keys also while it refuses them, so that no key changes its meaning with the selected row. */
+export const listPaneShortcuts = cacheLast((state: AppState): readonly AppBinding[] => {
+  const own = offeredBindings(listPaneBindings(state.ui.focus), state);
+  const taken = own.flatMap(({ keys, yields }) => (yields?.(state) === true ? [] : keys));
+  const ofSubject = listSubjectShortcuts(selectionOf(state, state.ui.focus));
+  return [...own, ...ofSubject.map((binding) => dropKeys(binding, taken)), ...globalBindings];
+});
 
 export function listDialogShortcuts<Id extends DialogHostId>(state: AppState, id: Id): readonly AppBinding[] {
   const { bindings = [], closeForAction } = dialogOf(state, id, dialogRoom(state.ui)) ?? {};
@@ -116,7 +123,7 @@ export function listPageShortcuts(app: AppState): readonly AppBinding[] {
   const own = reader.page === 'logs' ? 'selected.logs' : 'selected.describe';
   const ofSubject = listSubjectShortcuts({ app, pane: 'objects', subject }, closePage)
     .filter(({ action, changes }) => action !== own && changes === undefined)
-    .map((binding) => ({ ...binding, keys: binding.keys.filter((key) => !closingKeys.includes(key)) }));
+    .map((binding) => dropKeys(binding, closingKeys));
   return [...ofLogs, ...ofSubject];
 }
 

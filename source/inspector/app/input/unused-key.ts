@@ -9,6 +9,7 @@ import type { PaneId } from '../../state/intent.js';
 import { type PaneOf, panes } from '../layout/panes.js';
 import { listTabbedPanes, paneKey } from '../layout/tabs.js';
 import type { AppState } from '../reduce.js';
+import { hasKubernetes } from '../registry-root.js';
 import { selectionOf } from './subjects/action.js';
 import { subjectKinds } from './subjects/kinds.js';
 
@@ -31,16 +32,34 @@ function describeWriteCondition({ ui: { facts } }: AppState): string {
   return facts?.writable === true ? '' : ' (needs :write)';
 }
 
+/** Finds the action of a key on a kind of row that the pane can have. */
+function listActions(state: AppState, id: PaneId, press: KeyPress) {
+  const selection = selectionOf(state, id);
+  return subjectKinds.flatMap(({ noun, isIn, actions }) => {
+    const offered = isIn(id) ? offeredBindings(actions, selection) : [];
+    const action = findBinding(offered, press);
+    return action === undefined || (action.needs !== undefined && !hasKubernetes(state))
+      ? []
+      : [{ noun, action }];
+  });
+}
+
+/** The actions on a member count as shortcuts of Members, where every row is a member. */
 function findUse<Id extends PaneId>(state: AppState, id: Id, press: KeyPress): readonly Use[] {
   const { name, bindings }: PaneOf<Id> = panes[id];
-  const binding = findBinding(offeredBindings(bindings, state[id]), press);
+  const binding =
+    findBinding(offeredBindings(bindings, state[id]), press) ??
+    (id === 'members' ? listActions(state, id, press)[0]?.action : undefined);
   if (binding === undefined) {
     return [];
   }
-  const [description = ''] = binding.description.split(';');
+  const description = summarize(binding);
   const condition = binding.changes === 'cluster' ? describeWriteCondition(state) : '';
   return [{ place: `${name} (${paneKey(id)})`, description, condition }];
 }
+
+const summarize = ({ description }: { readonly description: string }): string =>
+  description.split(';')[0] ?? '';
 
 /** With descriptions the text may take about this many rows. A longer text names only the panes. */
 const rowsMax = 2;
@@ -78,18 +97,17 @@ export const findHabitAdvice = ({ ui }: AppState, press: KeyPress): ShortcutRefu
 
 export function explainUnusedKey(state: AppState, press: KeyPress): string {
   const { focus, columns } = state.ui;
-  const selection = selectionOf(state, focus);
-  const nouns = subjectKinds
-    .filter(
-      ({ isSelected, actions }) =>
-        !isSelected(selection) && findBinding(offeredBindings(actions, selection), press) !== undefined,
-    )
-    .map(({ noun }) => `a ${noun}`);
-  const condition = nouns.length === 0 ? '' : ` It acts on ${nouns.join(', or on ')}, if one is selected.`;
-  const lead = `${keyLabel(press.name)} does nothing in ${panes[focus].name}.${condition}`;
+  const label = keyLabel(press.name);
+  const here = listActions(state, focus, press);
+  if (here.length > 0) {
+    const choices = here.map(({ noun, action }) => `On a ${noun}: ${summarize(action)}.`);
+    return [`${label} does nothing on this row.`, ...choices].join(' ');
+  }
+  const lead = `${label} does nothing in ${panes[focus].name}.`;
   const uses = listTabbedPanes(state).flatMap((id) => findUse(state, id, press));
   if (uses.length === 0) {
-    return `${lead} ? shows the shortcuts.`;
+    const elsewhere = listActions(state, 'keys', press).map(({ noun }) => ` It acts on a ${noun}.`);
+    return `${lead}${elsewhere.join('')} ? shows the shortcuts.`;
   }
   const sentences = uses.map(
     ({ place, description, condition }) => `In ${place}: ${description}${condition}.`,

@@ -1,5 +1,4 @@
 import { offeredSeparators } from '../../../keyspace/tree/separator.js';
-import { likelyRegistryKey } from '../../../kubernetes/codec/registry-key.js';
 import type { Binding, ShortcutRefusal } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import { advise } from '../../keymap/refusal.js';
@@ -16,13 +15,6 @@ const explainNoDirectory = (state: KeysState): string | undefined => {
   const row = cursorRow(state);
   return row?.kind === 'child' && row.child.directory !== undefined ? undefined : 'Select a directory first.';
 };
-
-/** Leaves `l` to the logs of a pod. */
-function isOnPod(state: KeysState): boolean {
-  const row = state.search === undefined ? cursorRow(state) : undefined;
-  const key = row?.kind === 'child' && row.child.directory === undefined ? row.child.leaf?.key : undefined;
-  return key !== undefined && likelyRegistryKey(key)?.resource === 'pods';
-}
 
 /** A search has rows of its own, and ⏎ on the row of a failed read tries again. */
 function explainNoRow(state: KeysState): string | undefined {
@@ -84,7 +76,6 @@ export const keysBindings: readonly KeysBinding[] = [
     action: 'keys.expand',
     description: 'open a directory, or go into it; go to a match in the tree',
     hint: ({ search }) => (search?.matches.length ? 'to tree' : undefined),
-    yields: isOnPod,
     run: () => [{ type: 'row-opened' }],
   },
   {

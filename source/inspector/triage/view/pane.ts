@@ -60,7 +60,9 @@ function explainNoComparison({ comparison, evidence }: TriageState): ShortcutRef
     return ['The data is already being compared.', advise('escape', 'to stop it')];
   }
   const responding = evidence === undefined ? 0 : findRespondingMembers(evidence).length;
-  return responding < 2 ? 'Fewer than two members respond: there is no data to compare.' : undefined;
+  return responding < 2
+    ? ['Fewer than two members respond: there is no data to compare.', advise('D', 'to describe the object')]
+    : undefined;
 }
 
 const bindings: readonly Binding<TriageState, TriageEvent>[] = [

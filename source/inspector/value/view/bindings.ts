@@ -128,6 +128,7 @@ const historyBindings: readonly ValueBinding[] = [
     description: 'in the history: show the next newer revision',
     hint: 'newer',
     disabled: explainNoNewer,
+    yields: ({ past }) => past === undefined,
     run: () => [{ type: 'history-moved', by: -1 }],
   },
   {
@@ -156,6 +157,7 @@ const historyBindings: readonly ValueBinding[] = [
     action: 'value.diff-newer',
     description: 'in the history: show or hide what the next revision changed',
     disabled: explainNoPast,
+    yields: ({ past }) => past === undefined,
     run: () => [{ type: 'history-compared', compare: 'newer' }],
   },
   {

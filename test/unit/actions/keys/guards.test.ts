@@ -243,7 +243,7 @@ const cases: Readonly<Record<string, (cluster: Cluster, t: TestContext) => Promi
       return acceptsShortConfirmation(planned.plan);
     };
     await cluster.put({ '/a/x': '1', '/a/y': '2' });
-    await cluster.put({ '/lock': '1' }, (await cluster.client.lease.grant({ TTL: 600 })).ID);
+    await cluster.put({ '/lock': '1' }, (await cluster.client.lease.grant({ ttl: 600 })).id);
     assert.equal(await takesYes(selectKey('/a/x'), '/a/z'), true);
     assert.equal(await takesYes(selectKey('/a/x'), '/a/y'), false);
     assert.equal(await takesYes(selectKey('/lock'), '/lock2'), false);

@@ -5,10 +5,10 @@ import { planWrite, type WriteFacts, type WriteRequest } from '../../../../sourc
 import type { ClusterPlan, MaintenancePlan } from '../../../../source/actions/plans/plan.js';
 import { cautionCheck, failCheck, passCheck } from '../../../../source/actions/plans/plan-checks.js';
 import { rowText } from '../../../../source/base/text/rows.js';
-import { dialogView } from '../../../../source/inspector/actions/view/dialog.js';
 import { createConfirmation } from '../../../../source/inspector/actions/dialog.js';
 import { initialActions } from '../../../../source/inspector/actions/state.js';
 import { submitText } from '../../../../source/inspector/actions/submit.js';
+import { dialogView } from '../../../../source/inspector/actions/view/dialog.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
@@ -75,7 +75,11 @@ test('the prompt says that the name of a member stands for the cluster', () => {
     const members = plan.evidence?.members.map((member, at) => (at === 0 ? { ...member, name } : member));
     const named = { ...plan, confirmation: name, evidence: clusterOf(members ?? []) };
     const dialog = { ...createConfirmation(named), isMistyped };
-    const view = dialogView({ ...initialActions, isWritable: true, dialog }, { columns: 74, rows: 18 }, { nowMs: 0 });
+    const view = dialogView(
+      { ...initialActions, isWritable: true, dialog },
+      { columns: 74, rows: 18 },
+      { nowMs: 0 },
+    );
     return `${rowText(view?.lines.at(-1) ?? [])}\n${view?.prompt?.label}`;
   };
   assert.match(draw('infra1'), /\nThe cluster's name is infra1\. Type infra1 to confirm:$/u);

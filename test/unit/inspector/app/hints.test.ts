@@ -39,7 +39,7 @@ const allKeys = [
 function findRefusal(before: AppState, key: string): string | undefined {
   const cleared = { ...before, ui: { ...before.ui, toast: undefined, keyAdvice: undefined } };
   const { toast, keyAdvice } = pressKeys(cleared, key).state.ui;
-  return keyAdvice?.text ?? (toast?.tone === 'warning' ? toast.text : undefined);
+  return [keyAdvice, toast].find((notice) => notice?.tone === 'warning')?.text;
 }
 
 const label = String.raw`(⏎|Enter|esc|Del|space|ctrl\+\w|[A-Za-z*/#!])`;

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { globalBindings } from '../../../../source/inspector/app/input/bindings.js';
 import { listPaneShortcuts } from '../../../../source/inspector/app/input/shortcuts.js';
 import { subjectKinds } from '../../../../source/inspector/app/input/subjects/kinds.js';
+import { memberActions } from '../../../../source/inspector/app/input/subjects/member.js';
 import { panes } from '../../../../source/inspector/app/layout/panes.js';
 import { listTabbedPanes } from '../../../../source/inspector/app/layout/tabs.js';
 import type { AppState } from '../../../../source/inspector/app/reduce.js';
@@ -59,9 +60,12 @@ describe('a key that does nothing', () => {
       const bound = listPaneShortcuts(state).flatMap(({ keys }) => keys);
       for (const key of paneKeys.filter((each) => !isHandled(id, each) && !bound.includes(each))) {
         const others = paneIds.filter((other) =>
-          panes[other].bindings.some(({ keys }) => keys.includes(key)),
+          [...panes[other].bindings, ...(other === 'members' ? memberActions : [])].some(({ keys }) => keys.includes(key)),
         );
         const text = pressKeys(state, key).state.ui.keyAdvice?.text ?? '';
+        if (text.startsWith(`${keyLabel(key)} does nothing on this row. On a `)) {
+          continue;
+        }
         assert.ok(text.startsWith(`${keyLabel(key)} does nothing in ${panes[id].name}.`), `${key} in ${id}`);
         for (const [, name, number] of text.matchAll(/(\w+) \((\d)\)/gu)) {
           assert.equal(panes[paneIds[Number(number)] ?? id].name, name);
@@ -109,19 +113,25 @@ describe('a key that does nothing', () => {
   });
 
   test('says that it needs :write, and offers no pane that has no tab', () => {
-    const explain = (state: AppState, key: string) => spokenLines(pressKeys(state, '3', key).state)[1];
+    const explain = (state: AppState, key: string) => spokenLines(pressKeys(state, '6', key).state)[1];
     assert.equal(
       explain(readOnly, 'delete'),
-      'Notice: Del does nothing in Watch. It acts on a member, or on a key or directory, if one is selected. In Value (2): delete the key (needs :write).',
+      'Notice: Del does nothing in Actions. In Value (2): delete the key (needs :write). In Members (4): remove the selected member (needs :write).',
     );
     assert.doesNotMatch(explain(writable, 'delete') ?? '', /:write/u);
-    assert.equal(explain(empty, 'O'), 'Notice: O does nothing in Watch. ? shows the shortcuts.');
+    assert.equal(explain(empty, 'O'), 'Notice: O does nothing in Actions. ? shows the shortcuts.');
+  });
+
+  test('names only the kinds of rows that the pane has', () => {
+    const explain = (...keys: string[]) => pressKeys(writable, ...keys).state.ui.keyAdvice?.text ?? '';
+    assert.match(explain('3', 'V'), /^V does nothing in Watch\. In Keys \(1\)/u);
+    assert.match(explain('0', 'V'), /^V does nothing on this row\. On a member: make a learner/u);
   });
 
   test('is explained until the next key, and hides no notice', async () => {
     await withScreen({ client: new FakeClient(demoCluster).up(), notes: ['A note.'] }, async (screen) => {
       await screen.press('3', 'delete');
-      assert.match(screen.frame, /▲ Del does nothing in Watch\. It acts on a member[\s\S]*A note\./u);
+      assert.match(screen.frame, /▲ Del does nothing on this row\. On a key or directory: delete[\s\S]*A note\./u);
       await screen.press('2');
       assert.doesNotMatch(screen.frame, /does nothing/u);
       assert.match(screen.frame, /A note\./u);
@@ -133,7 +143,11 @@ describe('a hint', () => {
   for (const [name, act, hint] of [
     ['for a refused shortcut', (screen) => screen.press('A'), /type a part of a key first/u],
     ['for a habit from k9s', (screen) => screen.press('ctrl+d'), /ctrl\+d moves a page down/u],
-    ['for r, which does not rename', (screen) => screen.press('r'), /r reloads the keys\. Press M to rename/u],
+    [
+      'for r, which does not rename',
+      (screen) => screen.press('r'),
+      /r reloads the keys\. Press M to rename/u,
+    ],
     ['from a pane', (screen) => screen.type(':at yesterdayish\r'), /neither a revision nor a time/u],
   ] as const satisfies readonly (readonly [string, (screen: Screen) => Promise<void>, RegExp])[]) {
     test(`${name} ends with the next key or click, and hides no notice`, async () => {

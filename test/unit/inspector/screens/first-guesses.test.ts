@@ -63,7 +63,7 @@ test('the advice for a killed member of a local cluster names the shortcut', asy
   const cluster = new OwnCluster();
   await withScreen({ client: cluster.client, ownMembers: cluster, writable: true }, async (screen) => {
     await screen.advance(1_000);
-    await screen.press('4', 'K');
+    await screen.press('4', 'K', 'return');
     await screen.advance(3_000);
     await screen.press('0', 'return');
     assert.match(screen.frame, /in Members \(4\), select m1 and press s/iu);

@@ -137,7 +137,7 @@ describe('shortcuts', () => {
       await run(screen, 'pods shop');
       await screen.press('ctrl+d');
       assert.match(screen.frame, /To delete, use kubectl/u);
-      await screen.press('escape', 'ctrl+d');
+      await screen.press('up', 'ctrl+d');
       assert.doesNotMatch(screen.frame, /To delete/u, 'the advice is given once');
       await screen.press('l');
       await see(screen, /This host has no logs|run with sudo/u);

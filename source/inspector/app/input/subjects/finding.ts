@@ -11,7 +11,6 @@ import { type Selection, type SubjectAction, send } from './action.js';
 export const isOfDiagnosis = ({ app: { triage }, pane, subject }: Selection): boolean =>
   subject.finding !== undefined ||
   ((pane === 'triage' || pane === 'overview') &&
-    subject.member === undefined &&
     triage.evidence !== undefined &&
     canRepairHost(triage.evidence));
 

@@ -6,7 +6,13 @@ import { paragraph } from '../../../components/plan-rows.js';
 import type { Binding } from '../../../keymap/binding.js';
 import { listBindings } from '../../../keymap/list-bindings.js';
 import { drills } from '../../drills.js';
-import { type DisruptiveOrder, explainNoDrill, listOthers, type OwnDialog, type OwnState } from '../../own-cluster.js';
+import {
+  type DisruptiveOrder,
+  explainNoDrill,
+  listOthers,
+  type OwnDialog,
+  type OwnState,
+} from '../../own-cluster.js';
 import type { MembersEvent, MembersState } from '../../reduce.js';
 
 type MembersDialog = DialogModel<MembersState, MembersEvent>;
