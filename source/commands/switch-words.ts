@@ -1,8 +1,8 @@
 /** In `--dry-run false`, etcdctl reads `false` as an operand, and released versions read it as the switch's value. */
 
+import type { Token } from '../base/command-line/tokenize.js';
 import { type Command, countOperands, type FlagSpec, UsageError } from './shared/command.js';
 import type { FlagName } from './shared/flag-name.js';
-import type { Token } from './shared/tokenize.js';
 
 export type Usage = Pick<Command, 'operands' | 'minOperands' | 'flags'>;
 

@@ -1,6 +1,6 @@
 import { hexId } from '../../base/text/quantities.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { memberLabel } from '../../triage/evidence/cluster/responding-members.js';
+import { findMembersCalled, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
 import { UsageError } from '../shared/command.js';
 
 /** Finds a member by its name, hexadecimal id or peer URL. @throws UsageError that lists the members. */
@@ -15,12 +15,7 @@ export function findMember(evidence: ClusterEvidence, argument: string): MemberE
 
 /** @throws UsageError when several members have the name */
 export function findMemberIfAny({ members }: ClusterEvidence, argument: string): MemberEvidence | undefined {
-  const found = members.filter(
-    ({ id, name, peerUrls }) =>
-      name === argument ||
-      peerUrls.includes(argument) ||
-      (id !== undefined && hexId(id) === argument.toLowerCase()),
-  );
+  const found = findMembersCalled(members, argument);
   if (found.length > 1) {
     const ids = found.map(({ id }) => hexId(id ?? 0n)).join(', ');
     throw new UsageError(

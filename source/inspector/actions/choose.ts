@@ -15,7 +15,7 @@ import type { ActionsDialog } from './dialog.js';
 import { type ActionId, actionItems } from './list.js';
 import { planRepair } from './repair.js';
 import { findCompaction } from './space-state.js';
-import type { ActionsEffect, ActionsState, ActionsStep } from './state.js';
+import type { ActionsEffect, ActionsState, ActionsStep, ActionTarget } from './state.js';
 
 const keptByDefault = 10_000;
 
@@ -72,7 +72,10 @@ export function askForNewFile(state: ActionsState, action: 'snapshot' | 'report'
   return step({ ...state, dialog });
 }
 
-export function chooseAction(state: ActionsState): ActionsStep {
+export function chooseAction(
+  state: ActionsState,
+  { members = 'all', alarm }: ActionTarget = {},
+): ActionsStep {
   const chosen = actionItems[state.cursor];
   if (
     chosen === undefined ||
@@ -100,11 +103,11 @@ export function chooseAction(state: ActionsState): ActionsStep {
     case 'rescue':
       return beginPlanning(state, 'rescue', { type: 'plan-rescue' });
     case 'defragment':
-      return beginDefragment(state, 'all');
+      return beginDefragment(state, members);
     case 'disarm':
       return beginPlanning(state, 'disarm', {
         type: 'plan-disarm',
-        alarm: alarmToDisarm(state.evidence),
+        alarm: alarm ?? alarmToDisarm(state.evidence),
         contextName: state.contextName,
       });
   }

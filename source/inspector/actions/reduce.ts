@@ -27,7 +27,7 @@ import {
   initialActions,
 } from './state.js';
 import { setDialogText, submitText } from './submit.js';
-import { moveAmongWays, planTypedRepair, returnToWays } from './ways.js';
+import { moveAmongWays, returnToWays } from './ways.js';
 
 export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = (state, event) => {
   switch (event.type) {
@@ -61,7 +61,7 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
     case 'repair-wanted':
       return openAction(state, event.command);
     case 'repair-typed':
-      return state.dialog === undefined ? planTypedRepair(state, event.text) : step(state);
+      return state.dialog === undefined ? planRepair(state, { flags: event.flags }) : step(state);
     case 'way-moved':
       return state.dialog?.kind === 'ways' ? moveAmongWays(state, state.dialog, event.by) : step(state);
     case 'ways-listed':
@@ -76,7 +76,7 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
         cursor: clampIndex(state.cursor + event.by, actionItems.length + state.past.length),
       });
     case 'action-chosen':
-      return chooseAction(state);
+      return chooseAction(state, event);
     case 'text-typed':
       return step({ ...state, dialog: setDialogText(state.dialog, event.text) });
     case 'text-entered':

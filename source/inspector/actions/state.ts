@@ -89,6 +89,12 @@ export type RepairEffect =
   /** Does what Ctrl-C does to the command. */
   | { readonly type: 'stop-repair'; readonly isHangup?: boolean };
 
+/** The operands of `:defrag` and `:disarm`. Without them, the action chooses its target. */
+export interface ActionTarget {
+  readonly members?: ChosenMembers;
+  readonly alarm?: AlarmKind | undefined;
+}
+
 export type ActionsEvent =
   | RepairEvent
   | SessionEvent
@@ -111,11 +117,11 @@ export type ActionsEvent =
       }
     >
   | { readonly type: 'cursor-moved'; readonly by: number }
-  | { readonly type: 'action-chosen' }
+  | ({ readonly type: 'action-chosen' } & ActionTarget)
   /** Open the action that does the same as this command of etcdscope, such as `repair`. */
   | { readonly type: 'repair-wanted'; readonly command: string }
   /** The arguments of `:repair`. */
-  | { readonly type: 'repair-typed'; readonly text: string }
+  | { readonly type: 'repair-typed'; readonly flags: readonly string[] }
   | { readonly type: 'way-moved'; readonly by: number }
   /** The text in the dialog's field after a key press. */
   | { readonly type: 'text-typed'; readonly text: string }

@@ -43,21 +43,3 @@ export function returnToWays(state: ActionsState): ActionsStep | undefined {
     ? step({ ...state, dialog: repairChoice.list }, [{ type: 'stop-repair' }])
     : undefined;
 }
-
-/** Other flags could skip the confirmation, or name another cluster. */
-const choiceFlag =
-  /^--(?:new-cluster|from|join|revert|finish-change|identity|allow-other-cluster|backups|bump-revision|skip-hash-check|include-guessed|drop-auth|drop-v2-keys)(?:=|$)/u;
-
-/** Plans a repair with the arguments of `:repair`. Quotes keep a path with spaces together. */
-export function planTypedRepair(state: ActionsState, text: string): ActionsStep {
-  const quoted = /'[^']*'|"[^"]*"/gu;
-  const flags = (text.match(/(?:'[^']*'|"[^"]*"|\S)+/gu) ?? []).map((word) =>
-    word.replace(quoted, (part) => part.slice(1, -1)),
-  );
-  if (flags[0]?.startsWith('-') && flags.every((word) => !word.startsWith('-') || choiceFlag.test(word))) {
-    return planRepair(state, { flags });
-  }
-  const reason =
-    ':repair takes only the flags of a choice, such as --new-cluster, --from BACKUP or --join PEER_URL.';
-  return step({ ...state, dialog: { kind: 'refused', action: 'repair', reason } });
-}

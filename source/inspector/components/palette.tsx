@@ -24,6 +24,8 @@ export interface PaletteContent {
   /** Undefined while ⏎ would run none of the lines. */
   readonly selected: number | undefined;
   readonly problem: string | undefined;
+  /** The parts of a command's usage. They and the problem then take the place of the lines. */
+  readonly usage?: readonly string[] | undefined;
   readonly lines: readonly PaletteLine[];
   /** True if ↑ puts an earlier line into the field. */
   readonly canRecall?: boolean;
@@ -83,6 +85,20 @@ function listLines(content: PaletteContent, rows: number): readonly ListLine[] {
     .map((line, index) => ({ row: lineRow(line), selected: top + index === content.selected }));
 }
 
+/** Breaks the usage only between its parts, so that a flag stays with its value. */
+function usageLines(problem: string, usage: readonly string[], columns: number): readonly ListLine[] {
+  const rows = ['Usage:'];
+  for (const part of usage) {
+    const longer = `${rows.at(-1)} ${part}`;
+    rows.splice(-1, 1, ...(cellWidth(longer) <= columns ? [longer] : [rows.at(-1) ?? '', `  ${part}`]));
+  }
+  return [
+    ...wrap(problem, columns).map((line) => ({ row: [span(line, 'warning')] })),
+    { row: [] },
+    ...rows.map((line) => ({ row: [span(line)] })),
+  ];
+}
+
 const wordsOf = ({ description, reason }: PaletteLine): string =>
   reason === undefined ? description : `○ ${reason}`;
 
@@ -102,10 +118,10 @@ interface PaletteProps {
 
 /** The matching commands, the description of the selected command if there is room, and the text field. */
 export function Palette({ content, screen }: PaletteProps): ReactNode {
-  const { text, problem } = content;
+  const { text, problem, usage } = content;
   const columns = Math.min(columnsMax, screen.columns - 2) - frameColumns;
   const rows = Math.max(2, Math.min(rowsMax, screen.rows - 4 - frameRows));
-  const hasDetail = rows > rowsWithDetail;
+  const hasDetail = rows > rowsWithDetail && usage === undefined;
   const listRows = rows - 1 - (hasDetail ? detailRows : 0);
   return (
     <Modal
@@ -114,10 +130,20 @@ export function Palette({ content, screen }: PaletteProps): ReactNode {
       rows={rows + frameRows}
       tone="accent"
       name="Command"
-      title={problem === undefined ? [] : [span(cutEnd(problem, columns - 12), 'warning')]}
+      title={
+        problem === undefined || usage !== undefined ? [] : [span(cutEnd(problem, columns - 12), 'warning')]
+      }
       note={useNoteRow(content, columns - 2, listRows)}
     >
-      <List lines={listLines(content, listRows)} columns={columns} rows={listRows} />
+      <List
+        lines={
+          usage === undefined
+            ? listLines(content, listRows)
+            : usageLines(problem ?? '', usage, columns).slice(0, listRows)
+        }
+        columns={columns}
+        rows={listRows}
+      />
       {hasDetail && <List lines={detailLines(content, columns)} columns={columns} rows={detailRows} />}
       <Prompt label=":" text={text} columns={columns} />
     </Modal>

@@ -210,6 +210,8 @@ export type WideEvent =
       readonly type: 'search-widened';
       readonly isEverywhere: boolean;
       readonly findsDamage?: boolean;
+      /** A typed prefix, which replaces both. */
+      readonly prefix?: ByteString;
     }
   | {
       readonly type: 'search-planned';

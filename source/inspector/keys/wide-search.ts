@@ -50,7 +50,7 @@ function planWideSearch(
     return step(state);
   }
   const wide = {
-    prefix: isEverywhere ? '' : cursorDirectory(state),
+    prefix: event.prefix ?? (isEverywhere ? '' : cursorDirectory(state)),
     text: isInValues ? '' : text,
     value: isInValues ? text : undefined,
     findsDamage,

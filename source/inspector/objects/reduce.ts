@@ -81,20 +81,16 @@ function returnTo(state: ObjectsState, { query, cursor }: EventOf<'table-wanted'
   return openTable(state, query.root, target, { visit: plainVisit, trail: [] });
 }
 
-/** As in k9s, a filter may follow the kind or the namespace: `:pods shop app=web`, `:pods /dns`. */
-function openWanted(state: ObjectsState, { root, target }: EventOf<'objects-wanted'>): ObjectsStep {
+function openWanted(state: ObjectsState, { root, target, rows }: EventOf<'objects-wanted'>): ObjectsStep {
   const trail = trailFrom(state);
   if (target.by !== 'name') {
     return openTable(state, root, target, { visit: plainVisit, trail });
   }
-  const [, argument = '', filter = ''] =
-    /^(?:-A\b|(?:-n +)?([^-/!\s][^=|\s]*)(?!\S))? *\/?(.*)$/su.exec(target.argument) ?? [];
-  const visit = { ...plainVisit, arrangement: { ...plainArrangement, filter } };
-  const namespaces = /^-A\b/u.test(target.argument) ? [] : state.namespaces;
+  const visit = { ...plainVisit, arrangement: { ...plainArrangement, ...rows } };
   return openTable(
     state,
     root,
-    { ...target, argument, namespaces },
+    { namespaces: state.namespaces, ...target },
     { visit, trail, choosesNamespace: true },
     true,
   );

@@ -10,7 +10,7 @@ import type { SessionEvent } from '../state/session.js';
 import type { Arrangement } from './arrange.js';
 import type { TableWidths } from './columns.js';
 import type { LogsEvent, LogsPage } from './logs.js';
-import type { ObjectsQuery, QueryTarget, Relation } from './query.js';
+import type { ObjectsQuery, QueryTarget, Relation, RowFilter } from './query.js';
 import type { ObjectRow } from './row.js';
 import type { RowChanges } from './rows.js';
 
@@ -137,7 +137,12 @@ export type ObjectsEvent =
       }
     >
   /** Open the table of a kind. */
-  | { readonly type: 'objects-wanted'; readonly root: ByteString; readonly target: QueryTarget }
+  | {
+      readonly type: 'objects-wanted';
+      readonly root: ByteString;
+      readonly target: QueryTarget;
+      readonly rows?: RowFilter;
+    }
   | {
       readonly type: 'objects-opened';
       readonly run: number;

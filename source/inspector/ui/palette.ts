@@ -6,6 +6,8 @@ export interface PaletteState {
   readonly selected: number | undefined;
   /** Why the last entered line was refused. */
   readonly problem: string | undefined;
+  /** The parts of the command's usage, if its arguments were refused. */
+  readonly usage?: readonly string[] | undefined;
   /** The index of the earlier line that is in the field, until it is edited. */
   readonly recalled?: number;
 }
@@ -16,7 +18,11 @@ export type PaletteEvent =
   /** An index of -1 empties the field. */
   | { readonly type: 'palette-recalled'; readonly index: number }
   | { readonly type: 'palette-moved'; readonly selected: number }
-  | { readonly type: 'palette-refused'; readonly problem: string }
+  | {
+      readonly type: 'palette-refused';
+      readonly problem: string;
+      readonly usage?: readonly string[] | undefined;
+    }
   /** A line was run. The palette closes and remembers it. */
   | { readonly type: 'palette-ran'; readonly line: string }
   | { readonly type: 'palette-left' };
@@ -43,9 +49,12 @@ export function reducePalette({ palette, ran }: CommandState, event: PaletteEven
       return { palette: text === undefined ? opened : { ...opened, text, recalled: event.index }, ran };
     }
     case 'palette-moved':
-      return { palette: palette && { ...palette, selected: event.selected, problem: undefined }, ran };
+      return {
+        palette: palette && { ...palette, selected: event.selected, problem: undefined, usage: undefined },
+        ran,
+      };
     case 'palette-refused':
-      return { palette: palette && { ...palette, problem: event.problem }, ran };
+      return { palette: palette && { ...palette, problem: event.problem, usage: event.usage }, ran };
     case 'palette-ran': {
       const others = ran.filter((line) => line !== event.line);
       return { palette: undefined, ran: [event.line, ...others].slice(0, ranMax) };

@@ -615,8 +615,10 @@ function reduceDialog(state: WatchState, event: DialogEvent): WatchStep {
         folds: toggleRule(state.filter.folds, dialog),
         showsNoise: false,
       });
-    case 'top-opened':
-      return step({ ...state, dialog: refreshTable(initialTop, state) });
+    case 'top-opened': {
+      const { by = initialTop.by, sortBy = initialTop.sortBy } = event;
+      return step({ ...state, dialog: refreshTable({ ...initialTop, by, sortBy }, state) });
+    }
     case 'top-changed':
       return step(updateTop(state, topChanges[event.what]));
     case 'top-moved':

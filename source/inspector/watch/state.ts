@@ -149,7 +149,11 @@ export type DialogEvent =
   | { readonly type: 'noise-opened' }
   | { readonly type: 'noise-moved'; readonly by: number }
   | { readonly type: 'noise-toggled' }
-  | { readonly type: 'top-opened' }
+  | {
+      readonly type: 'top-opened';
+      readonly by?: TopDialog['by'] | undefined;
+      readonly sortBy?: TopDialog['sortBy'] | undefined;
+    }
   | { readonly type: 'top-changed'; readonly what: 'dimension' | 'window' | 'order' }
   | { readonly type: 'top-moved'; readonly by: number }
   /** Drills down into the selected row. */

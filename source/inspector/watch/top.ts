@@ -19,7 +19,7 @@ import { isLoadDimension, loadDimensions } from '../../triage/report/load-table.
 import { followRow, type ListCursor, moveInList } from '../components/list-cursor.js';
 
 const topWindows = [10, 60] as const;
-const topDimensions = [...changeDimensions, ...loadDimensions];
+export const topDimensions = [...changeDimensions, ...loadDimensions];
 
 export interface TopDialog {
   readonly kind: 'top';

@@ -1,6 +1,6 @@
 /** Reads a command line by the rules of Go's cobra and pflag. */
 
-import { type FlagToken, tokenize } from '../../shared/tokenize.js';
+import { type FlagToken, tokenize } from '../../../base/command-line/tokenize.js';
 import { generalError } from '../exit-error.js';
 import type { Call, CommandTable } from './command-table.js';
 import { type Flag, Flags } from './flags.js';

@@ -7,7 +7,8 @@ import { listTabbedPanes, paneKey } from '../layout/tabs.js';
 import { type AppEvent, type AppState, domainEvent } from '../reduce.js';
 import { describeNoKubernetes } from '../registry-root.js';
 import { copySelection, explainNothingToCopy } from './copy-selection.js';
-import { requestKinds, showKind } from './palette/kind-commands.js';
+import { requestKinds } from './palette/kind-commands.js';
+import { showKind } from './palette/twins/objects.js';
 import { quit } from './quit-question.js';
 
 export type AppBinding = Binding<AppState, AppEvent>;
@@ -23,7 +24,7 @@ function chooseFirstKind({ triage: { kubernetes } }: AppState): string {
 /** Shows a pane. Objects opens a table if it has none yet. */
 function showPane(state: AppState, pane: PaneId): readonly AppEvent[] {
   return pane === 'objects' && state.objects.open === undefined
-    ? showKind(state, chooseFirstKind(state), '')
+    ? showKind(state, chooseFirstKind(state))
     : focusPane(pane);
 }
 

@@ -270,3 +270,13 @@ export const findKeyCount = ({ members }: ClusterEvidence): number | undefined =
     0,
     ...members.map(({ metrics }) => (metrics?.known && metrics.value.readings.at(-1)?.keys) || 0),
   ) || undefined;
+
+/** Finds members by a name, a hexadecimal id or a peer URL. Several members can have one name. */
+export const findMembersCalled = (
+  members: readonly MemberEvidence[],
+  text: string,
+): readonly MemberEvidence[] =>
+  members.filter(
+    ({ id, name, peerUrls }) =>
+      name === text || peerUrls.includes(text) || (id !== undefined && hexId(id) === text.toLowerCase()),
+  );

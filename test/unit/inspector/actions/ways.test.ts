@@ -94,10 +94,10 @@ test('a loss that a flag accepts is a further choice, which return alone does no
 test(':repair takes the flags of a choice, and no flag that skips the confirmation', async (t) => {
   const { screen, see, commands } = await open(t);
   await screen.press(':', 'repair --new-cluster --yes', 'return');
-  await see(/takes only the flags of a choice/u);
+  await see(/--yes is a flag of the command line, and has no meaning here/u);
   await screen.press('escape', ':', "repair --from '/a b.db' --allow-other-cluster", 'return');
   await see(/Type m1 to confirm/u);
-  assert.deepEqual(commands, [['--from', '/a b.db', '--allow-other-cluster']]);
+  assert.deepEqual(commands, [['--from=/a b.db', '--allow-other-cluster']]);
 });
 
 for (const [columns, rows] of [

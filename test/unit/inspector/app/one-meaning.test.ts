@@ -42,6 +42,15 @@ function listUses(app: AppState, pane: PaneId) {
   return [...own, ...ofSubjects].flatMap(({ keys, action }) => keys.map((key) => ({ key, action })));
 }
 
+function* walkRows(session: AppState, pane: PaneId): Generator<AppState> {
+  let { state } = pressKeys(session, paneKey(pane));
+  for (const move of ['g', ...Array.from({ length: 25 }, () => ['down', 'right']).flat()]) {
+    const moved = pressKeys(state, move).state;
+    state = moved.ui.focus === pane && moved.value.past === undefined ? moved : state;
+    yield state;
+  }
+}
+
 describe('inside one pane', () => {
   let session: AppState;
 
@@ -64,10 +73,7 @@ describe('inside one pane', () => {
   test('a key keeps its meaning while the cursor walks through the rows', () => {
     for (const pane of paneIds) {
       const meanings = new Map<string, string>();
-      let { state } = pressKeys(session, paneKey(pane));
-      for (const move of ['g', ...Array.from({ length: 25 }, () => ['down', 'right']).flat()]) {
-        const moved = pressKeys(state, move).state;
-        state = moved.ui.focus === pane && moved.value.past === undefined ? moved : state;
+      for (const state of walkRows(session, pane)) {
         const selection = selectionOf(state, pane);
         for (const { noun, isIn, isSelected } of subjectKinds) {
           assert.ok(isIn(pane) || !isSelected(selection), `${pane} has a ${noun}`);
@@ -83,7 +89,10 @@ describe('inside one pane', () => {
   });
 
   test('a key that the pane refuses does not fall to the selected pod', (t) => {
-    t.mock.method(panes.triage as Required<typeof panes.triage>, 'subject', () => ({ root: '/registry/', key: '/registry/pods/shop/web' }));
+    t.mock.method(panes.triage as Required<typeof panes.triage>, 'subject', () => ({
+      root: '/registry/',
+      key: '/registry/pods/shop/web',
+    }));
     const alone = { ...session, triage: { ...session.triage, evidence: undefined } };
     const { state, effects } = pressKeys(alone, '5', 'd');
     assert.deepEqual(

@@ -57,15 +57,15 @@ describe('a key that does nothing', () => {
   test('names every pane that has it, and no other', () => {
     for (const id of paneIds) {
       const state = focusOn(readOnly, id);
-      const bound = listPaneShortcuts(state).flatMap(({ keys }) => keys);
+      const ofOtherRows = subjectKinds.flatMap(({ isIn, actions }) => (isIn(id) ? actions : []));
+      const bound = [...listPaneShortcuts(state), ...ofOtherRows].flatMap(({ keys }) => keys);
       for (const key of paneKeys.filter((each) => !isHandled(id, each) && !bound.includes(each))) {
         const others = paneIds.filter((other) =>
-          [...panes[other].bindings, ...(other === 'members' ? memberActions : [])].some(({ keys }) => keys.includes(key)),
+          [...panes[other].bindings, ...(other === 'members' ? memberActions : [])].some(({ keys }) =>
+            keys.includes(key),
+          ),
         );
         const text = pressKeys(state, key).state.ui.keyAdvice?.text ?? '';
-        if (text.startsWith(`${keyLabel(key)} does nothing on this row. On a `)) {
-          continue;
-        }
         assert.ok(text.startsWith(`${keyLabel(key)} does nothing in ${panes[id].name}.`), `${key} in ${id}`);
         for (const [, name, number] of text.matchAll(/(\w+) \((\d)\)/gu)) {
           assert.equal(panes[paneIds[Number(number)] ?? id].name, name);
@@ -131,7 +131,10 @@ describe('a key that does nothing', () => {
   test('is explained until the next key, and hides no notice', async () => {
     await withScreen({ client: new FakeClient(demoCluster).up(), notes: ['A note.'] }, async (screen) => {
       await screen.press('3', 'delete');
-      assert.match(screen.frame, /▲ Del does nothing on this row\. On a key or directory: delete[\s\S]*A note\./u);
+      assert.match(
+        screen.frame,
+        /▲ Del does nothing on this row\. On a key or directory: delete[\s\S]*A note\./u,
+      );
       await screen.press('2');
       assert.doesNotMatch(screen.frame, /does nothing/u);
       assert.match(screen.frame, /A note\./u);

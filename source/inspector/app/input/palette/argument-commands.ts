@@ -3,28 +3,40 @@
 import { toBytes } from '../../../../base/bytes/byte-string.js';
 import { parseKeyOrLiteral, parseKeyText } from '../../../../base/text/parse-key-text.js';
 import { offeredSeparators, parseSeparator } from '../../../../keyspace/tree/separator.js';
-import { type ActionId, actionItems, findActionIndex } from '../../../actions/list.js';
+import { actionItems } from '../../../actions/list.js';
 import { explainNoPermission } from '../../../contexts/permission.js';
 import type { Binding, ShortcutRefusal } from '../../../keymap/binding.js';
 import { keyLabels } from '../../../keymap/labels.js';
-import type { KeysEvent } from '../../../keys/reduce.js';
 import { separatorText } from '../../../keys/separator.js';
 import { sortOrders } from '../../../keys/sort.js';
-import type { PaneId } from '../../../state/intent.js';
 import { findFirstPane, firstPanes, type Settings, skinNames, splitRange } from '../../../ui/settings.js';
 import { explainNoDelete, explainNoEdit, explainNoUndelete, explainNoUndo } from '../../../value/edit.js';
 import { explainNoKubectl } from '../../../value/kubectl.js';
 import type { ValueState } from '../../../value/state.js';
 import { panes } from '../../layout/panes.js';
 import { type AppEvent, type AppState, createNotice, domainEvent } from '../../reduce.js';
-import { hasKubernetes } from '../../registry-root.js';
+import { explainNoRegistry, hasKubernetes } from '../../registry-root.js';
 import { globalBindings, numberedBindings } from '../bindings.js';
 import { explainNoCursor } from '../cursor-guard.js';
 import type { Command } from './command.js';
+import { contextTwin } from './twins/context.js';
+import { filterWatch, tailTwin, topTwin, watchTwin } from './twins/follow.js';
+import { damagedTwin, exportTwin, searchTwin, searchValues, showUsage, usageTwin } from './twins/keys.js';
+import {
+  chooseAction,
+  compactTwin,
+  defragmentTwin,
+  disarmTwin,
+  loadTwin,
+  reclaimTwin,
+  repairTwin,
+  reportTwin,
+  snapshotTwin,
+} from './twins/maintenance.js';
+import { undeleteTwin } from './twins/subjects.js';
+import { focusPane, type Twin } from './twins/twin.js';
 
 type Bound = Pick<Binding<never, never>, 'action' | 'keys'>;
-
-const focusPane = (pane: PaneId): AppEvent => ({ to: 'ui', event: { type: 'focus', pane } });
 
 const changeSettings = (settings: Partial<Settings>): readonly AppEvent[] => [
   { to: 'ui', event: { type: 'settings-changed', settings } },
@@ -44,17 +56,6 @@ function keysOf(bindings: readonly Bound[], wanted: string): string {
   return binding === undefined ? '' : keyLabels(binding);
 }
 
-/** Watches a prefix. Without a prefix it only shows the log. */
-function watchPrefix(argument: string): readonly AppEvent[] {
-  if (argument === '') {
-    return [focusPane('watch')];
-  }
-  return [
-    { to: 'watch', event: { type: 'watch-prefix', prefix: toBytes(parseKeyOrLiteral(argument)) } },
-    focusPane('watch'),
-  ];
-}
-
 /** Filters Keys or Objects if that pane is focused, and otherwise Watch. */
 function applyFilter({ ui, watch }: AppState, text: string): readonly AppEvent[] {
   if (ui.focus === 'keys') {
@@ -70,12 +71,7 @@ function applyFilter({ ui, watch }: AppState, text: string): readonly AppEvent[]
   if (watch.tail.isShown) {
     return [focusPane('watch'), { to: 'watch', event: { type: 'tail-filter-typed', text, isTyping: false } }];
   }
-  return [
-    focusPane('watch'),
-    { to: 'watch', event: { type: 'filter-begun' } },
-    { to: 'watch', event: { type: 'filter-typed', text } },
-    { to: 'watch', event: { type: 'filter-entered' } },
-  ];
+  return [focusPane('watch'), ...filterWatch(text)];
 }
 
 function chooseSeparator(text: string): readonly AppEvent[] {
@@ -96,40 +92,6 @@ function sortKeys(wanted: string): readonly AppEvent[] {
   return [{ to: 'keys', event: { type: 'sort-chosen', by } }, focusPane('keys')];
 }
 
-function searchKeys(...events: readonly KeysEvent[]): readonly AppEvent[] {
-  const all: readonly KeysEvent[] = [{ type: 'search-begun' }, ...events, { type: 'search-entered' }];
-  return [focusPane('keys'), ...all.map((event) => ({ to: 'keys', event }) as const)];
-}
-
-/** The cursor's directory narrows a search only while the user can see it. */
-const isTreeHidden = ({ ui, keys }: AppState): boolean => ui.focus !== 'keys' || keys.search !== undefined;
-
-const showUsage = (argument: string): readonly AppEvent[] => [
-  focusPane('keys'),
-  { to: 'keys', event: { type: 'usage-wanted', argument } },
-];
-
-/** Chooses an action, as return does in the Actions pane. */
-function chooseAction({ actions }: AppState, id: ActionId): readonly AppEvent[] {
-  return [
-    focusPane('actions'),
-    { to: 'actions', event: { type: 'cursor-moved', by: findActionIndex(id) - actions.cursor } },
-    { to: 'actions', event: { type: 'action-chosen' } },
-  ];
-}
-
-/** Chooses an action and answers its first question, unless nothing was typed. */
-function chooseWithText(state: AppState, id: ActionId, text: string): readonly AppEvent[] {
-  if (text === '') {
-    return chooseAction(state, id);
-  }
-  return [
-    ...chooseAction(state, id),
-    { to: 'actions', event: { type: 'text-typed', text } },
-    { to: 'actions', event: { type: 'text-entered' } },
-  ];
-}
-
 const planBinding = panes.actions.bindings.find(({ action }) => action === 'actions.plan');
 
 /** The rows of the Actions pane under their own names, for the search of the help. */
@@ -147,12 +109,12 @@ export const actionCommands: readonly Command[] = actionItems.map(
 const explainActionsDisabled = ({ actions }: AppState): ShortcutRefusal | undefined =>
   planBinding?.disabled?.({ ...actions, cursor: 0 });
 
-const createPlanCommand = (name: string, id: ActionId, description: string): Command => ({
+const createPlanCommand = (name: string, description: string, twin: Twin): Command => ({
   name,
   isChange: true,
   description,
   disabled: explainActionsDisabled,
-  run: (state, text) => chooseWithText(state, id, text),
+  ...twin,
 });
 
 /**
@@ -216,22 +178,15 @@ export const argumentCommands: readonly Command[] = [
     argument: { label: 'PREFIX', isRequired: false },
     description: 'show the log, or watch the keys under a prefix',
     keys: keysOf(numberedBindings, 'app.show-watch'),
-    run: (_, prefix) => watchPrefix(prefix),
+    ...watchTwin,
   },
   {
     name: 'tail',
     argument: { label: 'NAMESPACE', isRequired: false },
     description: 'follow the pods of a namespace, or of all, by workload',
-    needs: 'registry',
-    run: (_, namespace) => [
-      {
-        to: 'ui',
-        event: {
-          type: 'intents-sent',
-          intents: [{ type: 'tail-pods', namespaces: namespace === '' ? [] : [namespace] }],
-        },
-      },
-    ],
+    isListed: hasKubernetes,
+    disabled: (state, text = '') => (text === '' ? explainNoRegistry(state) : undefined),
+    ...tailTwin,
   },
   {
     name: 'since',
@@ -270,7 +225,7 @@ export const argumentCommands: readonly Command[] = [
       valuesRequest: { to: 'contexts', event: { type: 'names-wanted' } },
     },
     description: 'switch to another cluster: saved, on this host, or at a URL',
-    run: (_, name) => [{ to: 'contexts', event: { type: 'clusters-wanted', name } }],
+    ...contextTwin,
   },
   {
     name: 'write',
@@ -315,8 +270,7 @@ export const argumentCommands: readonly Command[] = [
     argument: { label: 'TEXT', isRequired: true },
     description: 'search the names of all keys',
     keys: keysOf(panes.keys.bindings, 'keys.search-everywhere'),
-    run: (_, text) =>
-      searchKeys({ type: 'search-typed', text }, { type: 'search-widened', isEverywhere: true }),
+    ...searchTwin,
   },
   {
     name: 'search-value',
@@ -324,20 +278,14 @@ export const argumentCommands: readonly Command[] = [
     argument: { label: 'TEXT', isRequired: true },
     description: 'find keys by text in their stored values; in Keys, below this directory',
     keys: keysOf(panes.keys.bindings, 'keys.search-switch'),
-    run: (state, text) =>
-      searchKeys(
-        { type: 'search-switched' },
-        { type: 'search-typed', text },
-        { type: 'search-widened', isEverywhere: isTreeHidden(state) },
-      ),
+    run: searchValues,
   },
   {
     name: 'damaged',
     needs: 'registry',
     description:
       'find values that an API server cannot read: one of them makes kubectl fail; in Keys, below this directory',
-    run: (state) =>
-      searchKeys({ type: 'search-widened', isEverywhere: isTreeHidden(state), findsDamage: true }),
+    ...damagedTwin,
   },
   {
     name: 'du',
@@ -347,7 +295,7 @@ export const argumentCommands: readonly Command[] = [
       suggestValues: (state) => (hasKubernetes(state) ? ['key', 'kind', 'namespace'] : ['key']),
     },
     description: 'show what fills the database: keys and bytes by key, kind, namespace or prefix',
-    run: (_, argument) => showUsage(argument),
+    ...usageTwin,
   },
   {
     name: 'kinds',
@@ -366,14 +314,14 @@ export const argumentCommands: readonly Command[] = [
     name: 'top',
     description: 'show what changes most, and which requests and clients load etcd',
     keys: keysOf(panes.watch.bindings, 'watch.top'),
-    run: () => [focusPane('watch'), { to: 'watch', event: { type: 'top-opened' } }],
+    ...topTwin,
   },
   {
     name: 'export',
     isChange: true,
     argument: { label: 'FILE', isRequired: true },
     description: 'save the changes that the log shows as JSON Lines in a new file',
-    run: (_, file) => [{ to: 'watch', event: { type: 'export-asked', file } }],
+    ...exportTwin,
   },
   {
     name: 'skin',
@@ -425,24 +373,21 @@ export const argumentCommands: readonly Command[] = [
     argument: { label: 'FLAGS', isRequired: false },
     description: 'plan to fix the first problem on this host, or a choice such as: --from BACKUP',
     disabled: explainActionsDisabled,
-    run: (state, text) =>
-      text === ''
-        ? chooseAction(state, 'repair')
-        : [focusPane('actions'), { to: 'actions', event: { type: 'repair-typed', text } }],
+    ...repairTwin,
   },
   createPlanCommand(
     'reclaim',
-    'reclaim',
     'plan to free space: snapshot, compact, defragment, disarm NOSPACE',
+    reclaimTwin,
   ),
   {
-    ...createPlanCommand('compact', 'compact', 'plan a compaction, such as: keep 10,000 or keep 1h'),
+    ...createPlanCommand('compact', 'plan a compaction, such as: keep 10,000 or keep 1h', compactTwin),
     argument: { label: 'TARGET', isRequired: false },
   },
-  createPlanCommand('defrag', 'defragment', 'plan a defragmentation'),
-  createPlanCommand('disarm', 'disarm', 'plan to clear an alarm once its cause is gone'),
+  createPlanCommand('defrag', 'plan a defragmentation', defragmentTwin),
+  createPlanCommand('disarm', 'plan to clear an alarm once its cause is gone', disarmTwin),
   {
-    ...createPlanCommand('check-perf', 'check-perf', 'plan a load test, such as: s or m 30s'),
+    ...createPlanCommand('check-perf', 'plan a load test, such as: s or m 30s', loadTwin),
     argument: { label: 'LOAD', isRequired: false, suggestValues: () => ['s', 'm', 'l', 'xl'] },
   },
   {
@@ -452,7 +397,7 @@ export const argumentCommands: readonly Command[] = [
     argument: { label: 'FILE', isRequired: false },
     description: 'save a backup of all data to a new file; works without :write',
     disabled: ({ actions }) => planBinding?.disabled?.({ ...actions, isPast: false }),
-    run: (state, file) => chooseWithText(state, 'snapshot', file),
+    ...snapshotTwin,
   },
   {
     name: 'report',
@@ -460,7 +405,7 @@ export const argumentCommands: readonly Command[] = [
     argument: { label: 'FILE', isRequired: false },
     description: 'write a report for a support request, without secrets',
     disabled: ({ actions }) => (actions.isFile ? planBinding?.disabled?.(actions) : undefined),
-    run: (state, file) => chooseWithText(state, 'report', file),
+    ...reportTwin,
   },
   {
     name: 'session',
@@ -477,8 +422,8 @@ export const argumentCommands: readonly Command[] = [
     name: 'undelete',
     isChange: true,
     description: 'plan to restore the key that was deleted last in this session',
-    disabled: ({ value }) => explainNoUndelete(value),
-    run: () => [focusPane('value'), { to: 'value', event: { type: 'undelete-wanted' } }],
+    disabled: ({ value }, text = '') => (text === '' ? explainNoUndelete(value) : undefined),
+    ...undeleteTwin,
   },
   {
     name: 'kubectl',

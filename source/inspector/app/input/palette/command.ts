@@ -1,5 +1,6 @@
 import type { ShortcutRefusal } from '../../../keymap/binding.js';
 import type { AppEvent, AppState } from '../../reduce.js';
+import type { Syntax } from './parse-arguments.js';
 
 /** A command that the palette runs by name. */
 export interface Command {
@@ -17,6 +18,8 @@ export interface Command {
     /** The event that loads the values to suggest. It is sent when the operator begins the argument. */
     readonly valuesRequest?: AppEvent;
   };
+  /** Set if the command takes the arguments of its twin on the command line. */
+  readonly syntax?: Syntax;
   readonly description: string;
   /** The labels of the keys that do the same; empty or left out if there are none. */
   readonly keys?: string;
@@ -32,6 +35,7 @@ export interface Command {
   /** Returns false where the palette shows the command only for its whole name. Left out for listed commands. */
   readonly isListed?: (state: AppState) => boolean;
   /** Returns why the command cannot run now, or undefined if it can. */
-  readonly disabled?: ((state: AppState) => ShortcutRefusal | undefined) | undefined;
+  readonly disabled?: ((state: AppState, argument?: string) => ShortcutRefusal | undefined) | undefined;
+  /** @throws ArgumentError */
   readonly run: (state: AppState, argument: string) => readonly AppEvent[];
 }

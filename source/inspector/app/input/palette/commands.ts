@@ -20,6 +20,7 @@ import { type SubjectKind, subjectKinds } from '../subjects/kinds.js';
 import { argumentCommands } from './argument-commands.js';
 import type { Command } from './command.js';
 import { kindCommands } from './kind-commands.js';
+import { takeSubject } from './twins/subjects.js';
 
 /** `app.quit` becomes `quit`, and `app.show-keys` becomes `keys`. Actions of panes keep their names. */
 const globalName = (action: string): string => action.replace(/^app\.(show-)?/, '');
@@ -215,7 +216,9 @@ const namedCommands: readonly Command[] = [
 const plainCommands: readonly Command[] = subjectKinds.flatMap((kind) =>
   kind.actions.flatMap((action) => {
     const name = action.name ?? action.action.replace(/^selected\./u, '');
-    return namedCommands.some((each) => each.name === name) ? [] : [createSubjectCommand(kind, action, name)];
+    return namedCommands.some((each) => each.name === name)
+      ? []
+      : [takeSubject(createSubjectCommand(kind, action, name), action)];
   }),
 );
 

@@ -5,17 +5,9 @@ import type { ObjectRow } from '../../../objects/row.js';
 import type { AppEvent, AppState } from '../../reduce.js';
 import { explainNoRegistry, findRegistryRoot } from '../../registry-root.js';
 import type { Command } from './command.js';
+import { createKindTwin } from './twins/objects.js';
 
 /** A command for each kind of Kubernetes, which shows its objects as a table: `:pods kube-system`. */
-
-/**
- * Shows the objects of a kind, or with an argument the objects of a namespace. For a cluster-wide kind the
- * argument is the name of an object.
- */
-export function showKind(state: AppState, name: string, argument: string): readonly AppEvent[] {
-  const root = findRegistryRoot(state) ?? '';
-  return [{ to: 'objects', event: { type: 'objects-wanted', root, target: { by: 'name', name, argument } } }];
-}
 
 const namespaces = new WeakMap<readonly ObjectRow[], readonly string[]>();
 
@@ -51,7 +43,7 @@ const createKindCommand = ({ name, shortNames, isNamespaced, directory }: NamedK
   // Without Kubernetes, `:leases` finds etcd's own leases.
   isOffered: (state) => name !== 'leases' || explainNoRegistry(state, directory) === undefined,
   disabled: (state) => explainNoRegistry(state, directory),
-  run: (state, argument) => showKind(state, name, argument),
+  ...createKindTwin(name, isNamespaced),
 });
 
 /** Commands such as `:pods`, `:po`, `:deploy kube-system` and `:ns default`, as in k9s. */

@@ -12,6 +12,7 @@ import { storedValue } from '../../../value/state.js';
 import { type AppEvent, type AppState, fieldEvents } from '../../reduce.js';
 import { explainNoRegistry } from '../../registry-root.js';
 import type { Command } from './command.js';
+import { ArgumentError, describeUsage } from './parse-arguments.js';
 import { findCommand, findSelectedIndex, parseLine, type Suggestion, suggestionsFor } from './suggestions.js';
 
 const toUi = (event: UiEvent): AppEvent => ({ to: 'ui', event });
@@ -26,9 +27,13 @@ function showsObject({ value }: AppState): boolean {
   return key !== undefined && (isRegistryKey(key, stored) || isApiServerKey(key, stored));
 }
 
-function explainRefusal(state: AppState, { needs, disabled }: Command): ShortcutRefusal | undefined {
+function explainRefusal(
+  state: AppState,
+  { needs, disabled }: Command,
+  argument = '',
+): ShortcutRefusal | undefined {
   const needsRegistry = needs === 'registry' || (needs === 'object' && !showsObject(state));
-  return (needsRegistry ? explainNoRegistry(state) : undefined) ?? disabled?.(state);
+  return (needsRegistry ? explainNoRegistry(state) : undefined) ?? disabled?.(state, argument);
 }
 
 function runLine(state: AppState, line: string): readonly AppEvent[] {
@@ -37,12 +42,12 @@ function runLine(state: AppState, line: string): readonly AppEvent[] {
   if (command === undefined) {
     return showProblem(`There is no command ${name}. Type a part of a name to search.`);
   }
-  const reason = explainRefusal(state, command);
+  const reason = explainRefusal(state, command, argument);
   if (reason !== undefined) {
     return showProblem(formatRefusal(reason));
   }
-  if (argument !== '' && command.argument === undefined) {
-    return showProblem(`${name} takes no argument.`);
+  if (argument !== '' && command.argument === undefined && command.syntax === undefined) {
+    return showProblem(`${name} takes no argument: ${argument}`);
   }
   if (argument === '' && command.argument?.isRequired === true) {
     return [setText(`${name} `), ...showProblem(`${name} needs ${command.argument.label} after its name.`)];
@@ -50,7 +55,15 @@ function runLine(state: AppState, line: string): readonly AppEvent[] {
   if (command.argument?.values?.includes(argument) === false) {
     return showProblem(`${name} takes one of: ${command.argument.values.join(', ')}.`);
   }
-  return [toUi({ type: 'palette-ran', line: line.trim() }), ...command.run(state, argument)];
+  try {
+    return [toUi({ type: 'palette-ran', line: line.trim() }), ...command.run(state, argument)];
+  } catch (error) {
+    if (!(error instanceof ArgumentError)) {
+      throw error;
+    }
+    const usage = command.syntax && describeUsage(command.name, command.syntax);
+    return [toUi({ type: 'palette-refused', problem: error.message, usage })];
+  }
 }
 
 const hasArgument = (text: string): boolean => /\S\s/.test(text);
@@ -146,7 +159,7 @@ export function handlePaletteKey(state: AppState, press: KeyPress): readonly App
 
 function lineOf(state: AppState, { line, command, isRecent }: Suggestion) {
   const label = command.argument === undefined || line.includes(' ') ? '' : ` ${command.argument.label}`;
-  const refusal = command.disabled?.(state);
+  const refusal = command.disabled?.(state, parseLine(line).argument);
   return {
     line: safeText(`${line}${label}`),
     keys: isRecent ? 'again' : (command.keys ?? ''),
@@ -165,7 +178,8 @@ export function paletteContent(state: AppState): PaletteContent | undefined {
   const lines = suggestions.map((suggestion) => lineOf(state, suggestion));
   const selected = findSelectedIndex(state, suggestions);
   const canRecall = findRecalled(state, { name: 'up', text: '' }) !== undefined;
-  return { text: safeText(palette.text), selected, problem: palette.problem, lines, canRecall };
+  const { text, problem, usage } = palette;
+  return { text: safeText(text), selected, problem: problem && safeText(problem), usage, lines, canRecall };
 }
 
 /** Returns the palette as text for a screen reader. */
@@ -174,12 +188,13 @@ export function spokenPalette(state: AppState): readonly string[] {
   if (content === undefined) {
     return [];
   }
-  const { text, problem, lines, selected } = content;
+  const { text, problem, usage, lines, selected } = content;
   const shown = lines[selected ?? 0];
   const lead = selected === undefined ? 'Down selects' : 'Selected';
   return [
     `Command: ${text}`,
     ...(problem === undefined ? [] : [problem]),
+    ...(usage === undefined ? [] : [`Usage: ${usage.join(' ')}`]),
     shown === undefined ? 'Nothing matches.' : `${lead}: ${shown.line}, ${shown.reason ?? shown.description}`,
   ];
 }

@@ -7,7 +7,7 @@ export interface Syntax<Flag> {
   /** Decides whether the argument after a flag is its value. In pflag it is, unless the flag is a switch. */
   readonly takesNext: (flag: Flag | undefined, next: string) => boolean;
   /** Matches arguments that are operands although they begin with a dash. */
-  readonly dashedOperand?: RegExp;
+  readonly dashedOperand?: Pick<RegExp, 'test'>;
 }
 
 export interface FlagToken<Flag> {
