@@ -122,23 +122,30 @@ function explainKey(state: AppState, press: KeyPress): AppEvent {
   return { to: 'ui', event: { type: 'key-explained', text } };
 }
 
-/**
- * Advises on a shortcut that works, but may have been meant as something else. In k9s, ctrl+d deletes. That advice is
- * shown once, because other users page with this shortcut.
- */
+/** Advises on a shortcut that works, but may have been meant as something else. */
 function adviseOnHabit(state: AppState, press: KeyPress, events: readonly AppEvent[]): readonly AppEvent[] {
   const advice = findHabitAdvice(state, press);
   if (advice === undefined) {
     return [];
   }
-  const after = events.reduce((before, event) => reduceApp(before, event).state, state);
-  const text = renderAdvice(after, advice);
-  if (text === undefined || state.ui.notices.some((notice) => notice.text === text)) {
-    return [];
+  if (press.name === 'ctrl+d') {
+    return adviseOnPageDown(state, advice, events);
   }
-  return press.name === 'ctrl+d'
-    ? [createNotice('warning', text)]
-    : [{ to: 'ui', event: { type: 'key-explained', text, tone: 'ok' } }];
+  const text = renderAdvice(state, advice);
+  return text === undefined ? [] : [{ to: 'ui', event: { type: 'key-explained', text, tone: 'ok' } }];
+}
+
+/** In k9s, ctrl+d deletes. The advice is shown once, because other users page with this shortcut. */
+function adviseOnPageDown(
+  state: AppState,
+  advice: ShortcutRefusal,
+  move: readonly AppEvent[],
+): readonly AppEvent[] {
+  const moved = move.reduce((before, event) => reduceApp(before, event).state, state);
+  const text = renderAdvice(moved, advice);
+  return text === undefined || state.ui.notices.some((notice) => notice.text === text)
+    ? []
+    : [createNotice('warning', text)];
 }
 
 /** Shortcuts that always work, also in dialogs and text fields. */

@@ -89,6 +89,8 @@ export const findAdvice = ({ ui }: AppState, press: KeyPress): ShortcutRefusal |
 const habitAdvice: Readonly<Record<string, ShortcutRefusal>> = {
   'keys ctrl+d': ['ctrl+d moves a page down.', advise('delete', 'to delete; a plan is shown first')],
   'objects ctrl+d': 'ctrl+d moves a page down. To delete, use kubectl, or press v and then Del.',
+  'keys l': [advise('L', 'to follow the logs')],
+  'triage d': [advise('D', 'to describe the object')],
   'keys r': ['r reloads the keys.', advise('M', 'to rename or move the selection')],
 };
 

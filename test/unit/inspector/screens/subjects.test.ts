@@ -23,12 +23,12 @@ async function see(screen: Screen, pattern: RegExp): Promise<void> {
 const places = [
   { place: 'Overview', lines: ['0'], row: /8s7mn +ImagePull/u, describe: 'd', history: 'h' },
   { place: 'Objects', lines: [':pods /8s7mn\r'], describe: 'd', history: 'h' },
-  { place: 'Keys', lines: [':', `key ${key}`, '\r'], describe: 'd', history: 'H' },
+  { place: 'Keys', lines: [':', `key ${key}`, '\r'], describe: 'd', history: 'H', logs: 'L' },
   { place: 'the list of changes', lines: ['3'], describe: 'D', history: 'h' },
   { place: 'the pod tail', lines: [':tail shop\r', '/8s7mn\r', 'jj'], describe: 'd', history: 'h' },
 ];
 
-for (const { place, lines, row, describe, history } of places) {
+for (const { place, lines, row, describe, history, logs = 'l' } of places) {
   test(`a pod in ${place} has its YAML, description, history and logs, and q returns`, async () => {
     const client = new FakeClient(objectsCluster).up();
     await withScreen({ client }, async (screen) => {
@@ -56,7 +56,7 @@ for (const { place, lines, row, describe, history } of places) {
         const { ui } = stateOf(screen);
         assert.deepEqual([ui.focus, ui.reader, ui.isQuitting], [focus, undefined, false], shortcut);
       }
-      assert.partialDeepStrictEqual(pressKeys(stateOf(screen), 'l').effects, [
+      assert.partialDeepStrictEqual(pressKeys(stateOf(screen), logs).effects, [
         { effect: { type: 'follow-logs', key } },
       ]);
       await screen.press('c');
