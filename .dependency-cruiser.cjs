@@ -67,7 +67,8 @@ const stages = {
 };
 
 /** The domains of the inspector: state and reducers at the root of each, and `effects/` and `view/`. */
-const domains = '(overview|keys|value|watch|members|triage|actions|objects|contexts|time|undelete|access)';
+const domains =
+  '(overview|keys|value|watch|members|triage|actions|objects|tail|contexts|time|undelete|access)';
 
 const forbid = (name, from, to) => ({ name, severity: 'error', from, to });
 

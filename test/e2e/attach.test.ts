@@ -17,12 +17,12 @@ for (const [columns, rows] of [
     const terminal = openCommand('/bin/sh', ['-c', 'stty rows 0 cols 0 && exec "$@"', 'sh', ...program]);
     t.after(() => terminal.kill('SIGKILL'));
     const { emulator } = terminal;
-    await terminal.see('0:Overview');
+    await terminal.see(/0:?Overview/u);
     await eventually('the last mode to be set', () => emulator.modes.mouseTrackingMode !== 'none');
     emulator.reset();
     terminal.resize(columns, rows);
     await eventually('the alternate screen', () => emulator.buffer.active.type === 'alternate');
-    await terminal.see(/0:Overview.*q quit/su);
+    await terminal.see(/0:?Overview.*q quit/su);
     assert.ok(emulator.modes.bracketedPasteMode);
     assert.notEqual(emulator.modes.mouseTrackingMode, 'none');
   });

@@ -149,10 +149,8 @@ const views: Readonly<Record<PaneId, readonly (readonly [keys: readonly string[]
   overview: [[[], /db1/u]],
   keys: [[['right', 'down'], /db1/u]],
   value: [[['1', 'right', 'down', '2'], /db1/u]],
-  watch: [
-    [[], /db1/u],
-    [[...command('tail shop'), 'i'], /app:••••@db1.*log Error: db1/su],
-  ],
+  watch: [[[], /db1/u]],
+  tail: [[[...command('tail shop'), 'i'], /app:••••@db1.*log Error: db1/su]],
   members: [[[], /Members/u]],
   triage: [[[], /db1/u]],
   actions: [[[], /Actions/u]],
@@ -163,7 +161,7 @@ const views: Readonly<Record<PaneId, readonly (readonly [keys: readonly string[]
 };
 
 /** These shortcuts open the selected value, change or object. */
-const opening: ReadonlySet<string> = new Set(['value.mask', 'value.fold', 'watch.details', 'objects.open']);
+const opening: ReadonlySet<string> = new Set(['value.mask', 'value.fold', 'objects.open']);
 
 for (const pane of paneIds) {
   for (const [keys, reached] of views[pane]) {

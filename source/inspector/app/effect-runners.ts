@@ -7,6 +7,7 @@ import { keysSlots, runKeysEffect } from '../keys/effects/run.js';
 import { runMembersEffect } from '../members/effects/run.js';
 import { runObjectsEffect } from '../objects/effects/run.js';
 import { runOverviewEffect } from '../overview/effects/run.js';
+import { runTailEffect } from '../tail/effects/run.js';
 import { runTimeEffect, timeSlots } from '../time/effects/run.js';
 import { runTriageEffect, triageSlots } from '../triage/effects/run.js';
 import { runUndeleteEffect } from '../undelete/effects/run.js';
@@ -23,6 +24,7 @@ export const effectRunners: EffectRunners = {
   triage: { run: runTriageEffect, slots: triageSlots },
   actions: { run: runActionsEffect, slots: actionsSlots },
   objects: { run: runObjectsEffect },
+  tail: { run: runTailEffect },
   undelete: { run: runUndeleteEffect },
   time: { run: runTimeEffect, slots: timeSlots },
   access: { run: runAccessEffect, slots: accessSlots },

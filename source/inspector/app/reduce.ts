@@ -8,6 +8,7 @@ import { type AccessState, initialAccess } from '../access/state.js';
 import { carryLog } from '../actions/earlier-changes.js';
 import { reduceActions } from '../actions/reduce.js';
 import { type ActionsState, initialActions } from '../actions/state.js';
+import { areShallowEqual } from '../components/equality.js';
 import { type CaretPlaced, isCaretPlaced } from '../components/text-field.js';
 import { reduceContexts } from '../contexts/reduce.js';
 import { type ContextsState, initialContexts } from '../contexts/state.js';
@@ -22,6 +23,8 @@ import { type Intent, paneIds } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import { allCurrent, type Staleness } from '../state/staleness.js';
 import { type Reduce, type Step, step } from '../state/step.js';
+import { reduceTail } from '../tail/reduce.js';
+import { initialTail, type TailState } from '../tail/state.js';
 import { initialTime, reduceTime, type TimeState } from '../time/reduce.js';
 import { initialTriage, reduceTriage, type TriageState } from '../triage/reduce.js';
 import { placeOf, recordJump } from '../ui/places.js';
@@ -31,7 +34,7 @@ import { initialUndelete, reduceUndelete, type UndeleteState } from '../undelete
 import { reduceValue } from '../value/reduce.js';
 import { initialValue, type ValueState } from '../value/state.js';
 import { reduceWatch } from '../watch/reduce.js';
-import { initialWatch, type WatchState } from '../watch/state.js';
+import { initialWatch, shareLog, type WatchState } from '../watch/state.js';
 import { findStaleness } from './find-staleness.js';
 
 /** The state of each domain. Panes have their id as the name. */
@@ -44,6 +47,7 @@ export interface DomainStates {
   readonly triage: TriageState;
   readonly actions: ActionsState;
   readonly objects: ObjectsState;
+  readonly tail: TailState;
   readonly time: TimeState;
   readonly access: AccessState;
   readonly contexts: ContextsState;
@@ -59,6 +63,7 @@ const reducers = {
   triage: reduceTriage,
   actions: reduceActions,
   objects: reduceObjects,
+  tail: reduceTail,
   time: reduceTime,
   access: reduceAccess,
   contexts: reduceContexts,
@@ -127,6 +132,7 @@ export const initialApp: AppState = {
   triage: initialTriage,
   actions: initialActions,
   objects: initialObjects,
+  tail: initialTail,
   time: initialTime,
   access: initialAccess,
   contexts: initialContexts,
@@ -198,9 +204,18 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
       return [{ to: 'objects', event: intent }];
     case 'watch-prefix':
     case 'watch-since':
-    case 'tail-pods':
+    case 'scope-changes':
+    case 'tick-log':
+    case 'marker-added':
+    case 'list-cleared':
+    case 'list-restored':
+    case 'watch-widened':
+    case 'top-opened':
+    case 'export-asked':
     case 'select-change':
       return [{ to: 'watch', event: intent }];
+    case 'tail-pods':
+      return [{ to: 'tail', event: intent }];
     case 'leader-moved':
     case 'select-member':
     case 'refresh-members':
@@ -225,6 +240,7 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
         { to: 'overview', event: intent },
         { to: 'actions', event: intent },
         { to: 'watch', event: intent },
+        { to: 'tail', event: intent },
       ];
     case 'past-judged':
       return [
@@ -299,6 +315,28 @@ function followFocus({ event }: AppEvent, { ui, keys: { shown }, objects }: AppS
 function reportMembersFocus({ ui, members }: AppState): readonly AppEvent[] {
   const hasFocus = ui.focus === 'members';
   return hasFocus === members.hasFocus ? [] : [{ to: 'members', event: { type: 'focus-changed', hasFocus } }];
+}
+
+/** The pod tail works only while it is shown. It then gets each tick of Watch's log, and each other change of that log. */
+function reportToTail(
+  { to, event }: AppEvent,
+  { ui, watch, tail }: AppState,
+  isSettled: boolean,
+): readonly AppEvent[] {
+  const hasFocus = ui.focus === 'tail';
+  if (hasFocus !== tail.isShown) {
+    return isSettled ? [{ to: 'tail', event: { type: 'focus-changed', hasFocus } }] : [];
+  }
+  if (!hasFocus) {
+    return [];
+  }
+  const shared = shareLog(watch);
+  if (to === 'watch' && event.type === 'watch-ticked') {
+    return [{ to: 'tail', event: { type: 'log-ticked', shared, nowMs: watch.nowMs } }];
+  }
+  return isSettled && !areShallowEqual(shared, tail.shared)
+    ? [{ to: 'tail', event: { type: 'log-shared', shared } }]
+    : [];
 }
 
 function reportValueOpening({ ui, value }: AppState): readonly AppEvent[] {
@@ -428,6 +466,7 @@ export const reduceApp: Reduce<AppState, AppEvent, AppEffect> = (state, event) =
       ...reportMembersFocus(current),
       ...reportValueOpening(current),
       ...reportKeysVisibility(current),
+      ...reportToTail(next, current, waiting.length === 0),
       ...(waiting.length === 0 ? reportSpace(current) : []),
     );
   }

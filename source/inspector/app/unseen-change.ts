@@ -4,7 +4,8 @@ import { leaseDirectories } from '../../kubernetes/codec/resources.js';
 import type { Finding } from '../../triage/result/finding.js';
 import { isProblem } from '../../triage/result/severity.js';
 import type { PaneId } from '../state/intent.js';
-import { looksSame } from '../watch/view/watch-pane.js';
+import { looksSame as tailLooksSame } from '../tail/view/tail-pane.js';
+import { looksSame as watchLooksSame } from '../watch/view/watch-pane.js';
 import type { AppEvent, AppState } from './reduce.js';
 import { describeCluster, selectStatus } from './screen/status-rows.js';
 
@@ -41,12 +42,13 @@ function listFigureDomains(before: AppState, after: AppState, { event }: AppEven
   return isFigure && summarizeProbe(before) === summarizeProbe(after) ? probedDomains : [];
 }
 
-/** Every change of a key reaches Keys and Watch, which passes its log on to Overview. */
+/** Every change of a key reaches Keys and Watch, which passes its log on to Overview and the pod tail. */
 function listHiddenDomains(before: AppState, after: AppState, event: AppEvent): readonly string[] {
   return [
     // Value previews a directory of Keys.
     ...(after.ui.focus === 'keys' || after.ui.focus === 'value' ? [] : ['keys']),
-    ...(after.ui.focus === 'watch' && !looksSame(before.watch, after.watch) ? [] : ['watch']),
+    ...(after.ui.focus === 'watch' && !watchLooksSame(before.watch, after.watch) ? [] : ['watch']),
+    ...(after.ui.focus === 'tail' && !tailLooksSame(before.tail, after.tail) ? [] : ['tail']),
     ...(after.ui.focus !== 'overview' && event.event.type === 'watch-ticked' ? ['overview'] : []),
   ];
 }
@@ -63,7 +65,7 @@ export function isUnseenChange(before: AppState, after: AppState, event: AppEven
 }
 
 /** True if the screen has no row that the renewal of a Kubernetes lease changes, apart from a directory's mark. */
-export function hidesLeases({ ui, watch, keys }: AppState): boolean {
+export function hidesLeases({ ui, keys }: AppState): boolean {
   if (ui.focus === 'keys') {
     const { search, tree } = keys;
     return (
@@ -72,5 +74,5 @@ export function hidesLeases({ ui, watch, keys }: AppState): boolean {
       !leaseDirectories.some((path) => tree.directories.has(path))
     );
   }
-  return ui.focus === 'overview' || (ui.focus === 'watch' && watch.tail.isShown);
+  return ui.focus === 'overview' || ui.focus === 'tail';
 }

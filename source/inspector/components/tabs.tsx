@@ -20,9 +20,13 @@ export interface Tab extends Partial<TabCount> {
 const countMax = 99;
 const shortNameLength = 3;
 
-/** Returns `5:Triage▲2`. The colon binds a number to its name where a single blank separates the tabs. */
-function labelRow({ key, name, isActive, count, severity }: Tab): Row {
-  const text = name === '' ? key : `${key}:${name}`;
+interface TabLabel extends Tab {
+  readonly isTight?: boolean;
+}
+
+/** Returns `5:Triage▲2`. The colon binds a key to its name where a single blank separates the tabs. */
+function labelRow({ key, name, isActive, count, severity, isTight }: TabLabel): Row {
+  const text = name === '' || isTight ? `${key}${name}` : `${key}:${name}`;
   const label: Span = { text, tone: isActive ? 'accent' : 'dim', bold: isActive, inverse: isActive };
   if (count === undefined || severity === undefined) {
     return [label];
@@ -32,14 +36,20 @@ function labelRow({ key, name, isActive, count, severity }: Tab): Row {
   return [label, { text: `${sign.text}${amount}`, tone: sign.tone, bold: true, inverse: isActive }];
 }
 
-const labelsWidth = (tabs: readonly Tab[]): number =>
+const labelsWidth = (tabs: readonly TabLabel[]): number =>
   tabs.reduce((sum, tab) => sum + rowWidth(labelRow(tab)), 0);
 
 /**
- * Shortens names until the tabs fit, first to three letters and then to nothing. Long names go before short
- * names, and the names of tabs with a count go last. Numbers, counts and the name of the active tab stay.
+ * Drops the colons after the digits if the tabs do not fit. It then shortens names, first to three letters and then to
+ * nothing. Long names go before short names, and the names of tabs with a count go last. Keys, counts and the name of
+ * the active tab stay.
  */
-function fitNames(tabs: readonly Tab[], columns: number): readonly Tab[] {
+function fitNames(whole: readonly Tab[], columns: number): readonly TabLabel[] {
+  const fits = (some: readonly TabLabel[]): boolean => labelsWidth(some) + some.length <= columns;
+  if (fits(whole)) {
+    return whole;
+  }
+  const tabs = whole.map((tab) => ({ ...tab, isTight: /\d/u.test(tab.key) }));
   const order = [...tabs.entries()]
     .filter(([, { isActive }]) => !isActive)
     .sort(
@@ -48,7 +58,7 @@ function fitNames(tabs: readonly Tab[], columns: number): readonly Tab[] {
   const fitted = [...tabs];
   for (const length of [shortNameLength, 0]) {
     for (const [index, tab] of order) {
-      if (labelsWidth(fitted) + tabs.length <= columns) {
+      if (fits(fitted)) {
         return fitted;
       }
       fitted[index] = { ...tab, name: tab.name.slice(0, length) };

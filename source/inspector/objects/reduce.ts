@@ -295,12 +295,12 @@ function arrange(state: ObjectsState, open: OpenTable, change: Partial<Arrangeme
   return placeCursor(state, { ...open, arrangement, shown });
 }
 
-/** Sorts by the next column, or the previous one. After the last column, it sorts by key again. */
-function sortByColumn({ table, arrangement, query }: OpenTable, by: 1 | -1): Arrangement['sort'] {
+/** Sorts by the next column. After the last column, it sorts by key again. */
+function sortByColumn({ table, arrangement, query }: OpenTable): Arrangement['sort'] {
   const namespace: readonly ColumnId[] = showsNamespace(query) ? ['namespace'] : [];
   const columns = [undefined, ...namespace, ...listByPriority(table)];
   const at = Math.max(0, columns.indexOf(arrangement.sort?.column));
-  const column = columns.at((at + by) % columns.length);
+  const column = columns.at((at + 1) % columns.length);
   return column === undefined ? undefined : { column, isReversed: false };
 }
 
@@ -580,7 +580,7 @@ function reduceLook(state: ObjectsState, open: OpenTable, event: LookEvent): Obj
     case 'unwell-toggled':
       return arrange(state, open, { onlyUnhealthy: !onlyUnhealthy });
     case 'column-sorted':
-      return arrange(state, open, { sort: sortByColumn(open, event.by) });
+      return arrange(state, open, { sort: sortByColumn(open) });
     case 'sort-reversed':
       return arrange(state, open, { sort: sort && { ...sort, isReversed: !sort.isReversed } });
     case 'columns-shifted':

@@ -5,6 +5,7 @@ import type { DescribedPart } from '../../kubernetes/objects/describe-object.js'
 import type { ObjectKind } from '../../kubernetes/objects/kind.js';
 import type { ObjectTable } from '../../kubernetes/objects/tables/table.js';
 import type { Subject } from '../keymap/subject.js';
+import type { TableEvent } from '../keymap/table-bindings.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import type { Arrangement } from './arrange.js';
@@ -199,11 +200,8 @@ export type ObjectsEvent =
   | { readonly type: 'related-wanted'; readonly relation: Relation }
   | { readonly type: 'table-left' }
   | { readonly type: 'object-filter-typed'; readonly text: string; readonly isTyping: boolean }
-  | { readonly type: 'unwell-toggled' }
-  | { readonly type: 'column-sorted'; readonly by: 1 | -1 }
-  | { readonly type: 'sort-reversed' }
+  | TableEvent
   | { readonly type: 'columns-shifted' }
-  | { readonly type: 'namespace-toggled' }
   | { readonly type: 'objects-reloaded' }
   | { readonly type: 'more-wanted' }
   /** Search the objects that were not read for the rows of the filter. */

@@ -6,6 +6,7 @@ import type { HostLog } from '../../host/logs/log-source.js';
 import type { Gap } from '../../host/probe-budget.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import type { IncidentMark, Timeline } from '../../keyspace/history/timeline/timeline.js';
+import type { PodScope } from '../../keyspace/watch/pod-scope.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/evidence/cluster/evidence.js';
 import type { Judge } from '../../triage/judge.js';
 import type { Chain } from '../../triage/result/chain.js';
@@ -15,7 +16,7 @@ import type { RecentPast } from '../../triage/result/recent/recent-past.js';
 import type { RepairAdvice } from '../../triage/result/repair-advice.js';
 import type { ObjectsQuery } from '../objects/query.js';
 
-/** The panes, in tab order. The index of a pane is its number shortcut. */
+/** The panes, in tab order. The index of a pane is its number shortcut, except for the pod tail. */
 export const paneIds = [
   'overview',
   'keys',
@@ -25,6 +26,7 @@ export const paneIds = [
   'triage',
   'actions',
   'objects',
+  'tail',
 ] as const;
 
 export type PaneId = (typeof paneIds)[number];
@@ -40,11 +42,26 @@ export interface Mark {
 
 export type ReaderPageId = 'help' | 'notices' | 'description' | 'logs' | 'certificates';
 
+/** Requests to Watch, which owns the log whose changes the pod tail lists too. */
+export type SharedLogIntent =
+  /** List only the changes of these pods, or no longer. */
+  | { readonly type: 'scope-changes'; readonly scope: PodScope | undefined }
+  /** Tick soon although no change has come, so that the pod tail continues its search. */
+  | { readonly type: 'tick-log' }
+  | { readonly type: 'marker-added' }
+  | { readonly type: 'list-cleared' }
+  | { readonly type: 'list-restored' }
+  | { readonly type: 'watch-widened' }
+  | { readonly type: 'top-opened' }
+  /** Without `file`, the file is named after the time. With `scope`, the filters of Watch do not apply. */
+  | { readonly type: 'export-asked'; readonly file?: string; readonly scope?: PodScope };
+
 /**
  * A request of one domain to another. Domains do not import each other; `routeIntent` in `app.ts` delivers
  * it.
  */
 export type Intent =
+  | SharedLogIntent
   | {
       readonly type: 'focus';
       readonly pane: PaneId;

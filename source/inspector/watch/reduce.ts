@@ -3,6 +3,7 @@ import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.j
 import { chooseFolds, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
 import { findNextShown, IncrementalFilter } from '../../keyspace/watch/incremental-filter.js';
 import { findLogEnd } from '../../keyspace/watch/log-position.js';
+import type { PodScope } from '../../keyspace/watch/pod-scope.js';
 import { unnamed } from '../../keyspace/watch/rates.js';
 import type { Routine } from '../../keyspace/watch/routines/routine.js';
 import type { LogEntries, WatchLogView } from '../../keyspace/watch/watch-log.js';
@@ -34,16 +35,6 @@ import {
   type WatchState,
   type WatchStream,
 } from './state.js';
-import {
-  hideTail,
-  reduceTail,
-  requestLayout,
-  retryTail,
-  type TailEffect,
-  type TailEvent,
-  type TailState,
-} from './tail.js';
-import { findScopes, needsSearch, searchChanges } from './tail-changes.js';
 import {
   addLoadStep,
   cycleDimension,
@@ -127,9 +118,8 @@ function applyTick(before: WatchState, log: WatchLogView, stream: WatchStream): 
   if (state.dialog?.kind === 'top') {
     state.dialog.keys?.countNewEntries(state.nowMs);
   }
-  const tailChanges = searchChanges(state, state.nowMs);
   // A slow filter may find the first entry of a pause only in a later pass.
-  return filterLog({ ...state, tailChanges, version: state.version + 1 }, (next) =>
+  return filterLog({ ...state, version: state.version + 1 }, (next) =>
     isPauseOverrun(next) && currentEntry(next) === undefined ? reselectEntry(next) : next,
   );
 }
@@ -179,7 +169,7 @@ function extendLog(state: WatchState, log: WatchLogView): WatchStep {
     return step(state);
   }
   const routines = state.routines?.restart();
-  const extended = { ...state, routines, tailChanges: undefined, version: state.version + 1 };
+  const extended = { ...state, routines, version: state.version + 1 };
   return applyFilter(
     pause === undefined ? extended : { ...extended, pause: { ...pause, log: log.freeze() } },
     filter,
@@ -247,7 +237,8 @@ function selectChange(state: WatchState, number: number): WatchStep {
     following.incrementalFilter?.isShown(number) === true
       ? step<WatchState, WatchEffect>(following)
       : applyFilter(following, { ...showAll, folds: chooseFolds(state.prefix) });
-  return { ...shown, state: selectEntry(shown.state, Math.max(number, state.log?.first ?? 0)) };
+  const selected = selectEntry(shown.state, Math.max(number, state.log?.first ?? 0));
+  return { ...shown, state: { ...selected, pause: selected.pause && { ...selected.pause, isOpened: true } } };
 }
 
 const markersMax = 100;
@@ -383,12 +374,10 @@ const listNumbers = ({ first, next }: LogEntries): readonly number[] =>
   Array.from({ length: next - first }, (_, index) => first + index);
 
 /** Exports the live log, which also has the changes since a pause. If it has dropped the selected entry, exports the paused log. */
-function exportLog(state: WatchState, file: string | undefined): WatchStep {
-  if (state.tail.isShown && state.log !== undefined) {
+function exportLog(state: WatchState, file: string | undefined, scope: PodScope | undefined): WatchStep {
+  if (scope !== undefined && state.log !== undefined) {
     const { log } = state;
-    return step(state, [
-      { type: 'export-log', file, log, numbers: listNumbers(log), hidden: 0, scope: findScopes(state).whole },
-    ]);
+    return step(state, [{ type: 'export-log', file, log, numbers: listNumbers(log), hidden: 0, scope }]);
   }
   const { log, incrementalFilter } = isPauseOverrun(state) ? listedLog(state) : state;
   if (log === undefined || incrementalFilter === undefined) {
@@ -421,46 +410,13 @@ function revealCurrentChange(state: WatchState): WatchStep {
   return step({ ...state, dialog: undefined }, [], revealKey(toBytes(change.key)));
 }
 
-const isOfTail = (event: WatchEvent): event is TailEvent => event.type.startsWith('tail-');
-
-/** Other panes send these events to show something in the log. */
-const needsLog: ReadonlySet<WatchEvent['type']> = new Set(['watch-prefix', 'watch-since', 'select-change']);
-
-const withTail = (state: WatchState, next: Step<TailState, TailEffect>): WatchStep =>
-  step({ ...state, tail: next.state }, next.effects, next.intents);
-
-function addLayoutRequest(next: WatchStep): WatchStep {
-  const { state: tail, effects } = requestLayout(next.state.tail, next.state);
-  return effects.length === 0
-    ? next
-    : step({ ...next.state, tail }, [...next.effects, ...effects], next.intents);
-}
-
-const addSearchRequest = (next: WatchStep, mayLag: boolean): WatchStep =>
-  needsSearch(next.state, mayLag) ? { ...next, effects: [...next.effects, { type: 'filter-more' }] } : next;
-
-/** The list of changes keeps the scope of the tail. From all pods, it returns to what it has listed before. */
-function carryScope(state: WatchState, isNarrowed: boolean): WatchStep {
+/** A scope replaces the filter. Without a scope, the list keeps its other filters. */
+function applyScope(state: WatchState, scope: PodScope | undefined): WatchStep {
   const { folds, cleared } = state.filter;
-  const scope = findScopes(state)[isNarrowed ? 'selected' : 'whole'];
-  return (scope.namespace ?? scope.filter) === undefined
-    ? step(state)
-    : applyFilter({ ...state, pause: undefined }, { ...showAll, folds, cleared, scope });
-}
-
-const dropScope = (state: WatchState): WatchStep =>
-  state.filter.scope === undefined ? step(state) : applyFilter(state, { ...state.filter, scope: undefined });
-
-function reduceTailEvent(state: WatchState, event: TailEvent): WatchStep {
-  const next = withTail(state, reduceTail(state.tail, event, state));
-  if (event.type !== 'tail-toggled' && event.type !== 'tail-pods') {
-    return next;
+  if (scope !== undefined) {
+    return applyFilter({ ...state, pause: undefined }, { ...showAll, folds, cleared, scope });
   }
-  const switched = { ...next.state, tailChanges: undefined };
-  const scoped = switched.tail.isShown
-    ? dropScope(switched)
-    : carryScope(switched, event.type === 'tail-toggled' && event.isNarrowed === true);
-  return step(scoped.state, [...next.effects, ...scoped.effects], next.intents);
+  return state.filter.scope === undefined ? step(state) : applyFilter(state, { ...state.filter, scope });
 }
 
 const watchPrefix = (state: WatchState, prefix: ByteString): WatchStep =>
@@ -468,8 +424,7 @@ const watchPrefix = (state: WatchState, prefix: ByteString): WatchStep =>
 
 /** Many events end a pause or close the top dialog. Each of them must also release the log, or stop the sampling. */
 export const reduceWatch: Reduce<WatchState, WatchEvent, WatchEffect> = (state, event) => {
-  const mayLag = event.type === 'watch-ticked' || state.tail.isPaused;
-  const next = addSearchRequest(addLayoutRequest(reduceLogOrTail(state, event)), mayLag);
+  const next = reduceLog(state, event);
   if (next.state.pause?.log !== state.pause?.log) {
     state.pause?.log.release();
   }
@@ -479,19 +434,7 @@ export const reduceWatch: Reduce<WatchState, WatchEvent, WatchEffect> = (state, 
     : { ...next, effects: [...next.effects, { type: 'sample-load', by }] };
 };
 
-const reduceLogOrTail: Reduce<WatchState, WatchEvent, WatchEffect> = (state, event) => {
-  if (isOfTail(event)) {
-    return reduceTailEvent(state, event);
-  }
-  if (!needsLog.has(event.type)) {
-    return reduceLog(state, event);
-  }
-  const hidden = withTail(state, hideTail(state.tail));
-  const next = reduceLog(hidden.state, event);
-  return step(next.state, [...hidden.effects, ...next.effects], next.intents);
-};
-
-const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect> = (state, event) => {
+const reduceLog: Reduce<WatchState, WatchEvent, WatchEffect> = (state, event) => {
   switch (event.type) {
     case 'session-started':
       return openSession(state, event.facts.file);
@@ -500,12 +443,8 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
         ? openSession(state, event.file)
         : step(state);
     case 'history-reset':
-      return withTail(
-        event.discontinuity.kind === 'broken' ? noteBreak(state, event.discontinuity) : state,
-        retryTail(state.tail),
-      );
+      return step(event.discontinuity.kind === 'broken' ? noteBreak(state, event.discontinuity) : state);
     case 'connection-changed':
-      return event.state.kind === 'ready' ? withTail(state, retryTail(state.tail)) : step(state);
     case 'moment-chosen':
       return step(state);
     case 'second-passed':
@@ -513,7 +452,7 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
     case 'watch-prefix':
       return watchPrefix(state, fromBytes(event.prefix));
     case 'watch-widened':
-      return state.prefix === '' ? dropScope(state) : watchPrefix(state, '');
+      return state.prefix === '' ? applyScope(state, undefined) : watchPrefix(state, '');
     case 'watch-since':
       return openWatch({ ...state, filter: { ...state.filter, cleared: undefined } }, state.prefix, {
         revision: event.revision,
@@ -525,16 +464,14 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
       return step(state, [], [{ type: 'recent-timeline-read', timeline: event.timeline }]);
     case 'watch-extended':
       return extendLog(state, event.log);
-    case 'kubernetes-judged': {
-      const { check } = event;
-      const hasKubernetes =
-        check.kind === 'failed' ? check.isFound : check.kind === 'reading' || check.kind === 'judged';
-      const next: WatchStep =
-        hasKubernetes === state.hasKubernetes
-          ? step(state)
-          : withTail({ ...state, hasKubernetes }, retryTail(state.tail));
-      return takeKubernetes(next, check);
-    }
+    case 'kubernetes-judged':
+      return takeKubernetes(step(state), event.check);
+    case 'scope-changes':
+      return applyScope(state, event.scope);
+    case 'tail-wanted':
+      return step(state, [], [{ type: 'focus', pane: 'tail', isOpened: false }]);
+    case 'tick-log':
+      return step(state, [{ type: 'filter-more' }]);
     case 'watch-opened':
       return attachLog(state, event);
     case 'watch-ticked':
@@ -544,9 +481,7 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
     case 'pause-toggled':
       return step(state.pause === undefined ? pauseLog(state) : { ...state, pause: undefined });
     case 'log-moved':
-      return state.tail.isShown
-        ? reduceTailEvent(state, { ...event, type: 'tail-moved' })
-        : moveInLog(state, event.by);
+      return moveInLog(state, event.by);
     case 'select-change':
       return selectChange(state, event.number);
     case 'log-followed':
@@ -636,7 +571,7 @@ function reduceDialog(state: WatchState, event: DialogEvent): WatchStep {
     case 'watch-dialog-left':
       return step({ ...state, dialog: undefined });
     case 'export-asked': {
-      const { effects } = exportLog(state, event.file);
+      const { effects } = exportLog(state, event.file, event.scope);
       return step(
         state,
         effects,

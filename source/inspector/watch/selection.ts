@@ -66,7 +66,7 @@ export function selectEntry(state: WatchState, selected: number, wanted = select
   const top = Math.min(selected, window[0] ?? selected);
   const stands = window.length === rows && window[0] === top;
   const bottom = stands ? last : findBottom(incrementalFilter, rows, top, at);
-  return { ...state, pause: { log, incrementalFilter, at, selected, wanted, bottom } };
+  return { ...state, pause: { ...state.pause, log, incrementalFilter, at, selected, wanted, bottom } };
 }
 
 export const keepSelectionInView = (state: WatchState): WatchState =>

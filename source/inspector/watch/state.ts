@@ -14,10 +14,9 @@ import type { FrozenLog, LogEntries, WatchLogView } from '../../keyspace/watch/w
 import { noiseRules } from '../../kubernetes/codec/noise-rules.js';
 import type { LoadStep } from '../../triage/evidence/load/cluster-load.js';
 import type { LoadDimension } from '../../triage/report/load-table.js';
-import type { Intent } from '../state/intent.js';
+import type { Intent, SharedLogIntent } from '../state/intent.js';
 import type { SessionEvent, ShownFile } from '../state/session.js';
-import { initialTail, type TailEffect, type TailEvent, type TailState } from './tail.js';
-import type { TailChanges } from './tail-changes.js';
+import type { SharedLog } from '../state/shared-log.js';
 import type { TopDialog } from './top.js';
 
 export type WatchStream = StreamPhase & {
@@ -46,6 +45,8 @@ export interface WatchPause {
   readonly wanted: number;
   /** The last entry of the window. */
   readonly bottom: number;
+  /** True if another pane has opened Watch on a change. Escape then ends the pause and returns there in one step. */
+  readonly isOpened?: boolean;
 }
 
 export interface WatchState {
@@ -89,14 +90,11 @@ export interface WatchState {
   readonly samples: readonly { readonly atMs: number; readonly changes: number }[];
   readonly rows: number;
   readonly columns: number;
-  readonly hasKubernetes: boolean;
   /** True from the first verdict on, for which the read of the past waits. */
   readonly isPastAllowed: boolean;
   /** The number of keys before the past was read, if the metrics have it. */
   readonly knownKeys?: number | undefined;
   readonly isStoppedPastRequested: boolean;
-  readonly tail: TailState;
-  readonly tailChanges: TailChanges | undefined;
 }
 
 export type WatchEvent =
@@ -105,7 +103,7 @@ export type WatchEvent =
       Intent,
       { type: 'watch-prefix' | 'watch-since' | 'select-change' | 'cluster-judged' | 'kubernetes-judged' }
     >
-  | TailEvent
+  | Exclude<SharedLogIntent, { type: 'top-opened' }>
   | {
       readonly type: 'watch-opened';
       readonly prefix: ByteString;
@@ -129,10 +127,7 @@ export type WatchEvent =
   | { readonly type: 'filter-typed'; readonly text: string }
   | { readonly type: 'filter-entered' }
   | { readonly type: 'filter-cleared' }
-  | { readonly type: 'marker-added' }
-  | { readonly type: 'list-cleared' }
-  | { readonly type: 'list-restored' }
-  | { readonly type: 'watch-widened' }
+  | { readonly type: 'tail-wanted' }
   | { readonly type: 'types-cycled' }
   | { readonly type: 'folds-toggled' }
   | { readonly type: 'routine-unfolded' }
@@ -163,8 +158,7 @@ export type DialogEvent =
   | { readonly type: 'top-left' }
   | { readonly type: 'load-sampled'; readonly step: LoadStep }
   | { readonly type: 'watch-dialog-left' }
-  /** Without `file`, the file is named after the time. */
-  | { readonly type: 'export-asked'; readonly file?: string }
+  | Extract<SharedLogIntent, { type: 'export-asked' }>
   /** `message` is one sentence. */
   | { readonly type: 'export-ended'; readonly isDone: boolean; readonly message: string };
 
@@ -175,7 +169,6 @@ export interface LogBeginning {
 }
 
 export type WatchEffect =
-  | TailEffect
   /**
    * Opens a watch. `since` is the beginning of earlier changes to read again; undefined for new changes after the recent past.
    */
@@ -222,12 +215,15 @@ export const initialWatch: WatchState = {
   samples: [],
   rows: 1,
   columns: 80,
-  hasKubernetes: false,
   isPastAllowed: false,
   isStoppedPastRequested: false,
-  tail: initialTail,
-  tailChanges: undefined,
 };
+
+export const shareLog = ({ log, routines, prefix, stream, markers, filter }: WatchState): SharedLog => ({
+  ...{ log, routines, prefix, markers },
+  problem: 'reason' in stream ? stream.reason : undefined,
+  cleared: filter.cleared,
+});
 
 /** Returns changes per second over the last seconds; undefined before there are two samples. */
 export function changeRate({ samples }: WatchState): number | undefined {

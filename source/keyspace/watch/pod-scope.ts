@@ -11,9 +11,10 @@ import { findChangedObject, findNodeOfChange } from './changed-object.js';
 import type { LoggedChange } from './log-entry.js';
 import { readVisibleWords } from './visible-words.js';
 
-/** Pods with their workloads: all pods, the pods of one namespace or workload, or one pod. */
+/** Pods with their workloads: all pods, the pods of some namespaces or of one workload, or one pod. */
 export interface PodScope {
-  readonly namespace?: string | undefined;
+  /** Empty for all namespaces. */
+  readonly namespaces: readonly string[];
   /** `none` for the pods that have no workload. */
   readonly workload?: ObjectName | 'none';
   readonly podKey?: ByteString;
@@ -23,7 +24,8 @@ export interface PodScope {
 
 /** Returns words such as `pods of shop` or `shop/web`. */
 export function nameScope({ filter, ...scope }: PodScope): string {
-  const { namespace, workload, podKey } = scope;
+  const { namespaces, workload, podKey } = scope;
+  const place = namespaces.join(', ');
   if (filter !== undefined) {
     return `${nameScope(scope)} /${safeText(filter)}`;
   }
@@ -31,10 +33,10 @@ export function nameScope({ filter, ...scope }: PodScope): string {
     return safeText(`pod ${podKey.slice(podKey.lastIndexOf('/') + 1)}`);
   }
   if (typeof workload === 'object') {
-    return safeText(`${namespace}/${workload.name}`);
+    return safeText(`${place}/${workload.name}`);
   }
   const pods = workload === 'none' ? 'pods without a workload in' : 'pods of';
-  return namespace === undefined ? 'all pods' : safeText(`${pods} ${namespace}`);
+  return place === '' ? 'all pods' : safeText(`${pods} ${place}`);
 }
 
 const tailedKey =
@@ -45,12 +47,12 @@ const namingKinds = ['Deployment', 'ReplicaSet', 'StatefulSet', 'DaemonSet', 'Jo
 const keptNameLength = 50;
 
 /** A quick test that rules out most changes without their values. */
-export function mayBeInScope(key: ByteString, { namespace, workload, podKey }: PodScope): boolean {
+export function mayBeInScope(key: ByteString, { namespaces, workload, podKey }: PodScope): boolean {
   if (podKey !== undefined) {
     return key === podKey;
   }
   const place = tailedKey.exec(key);
-  if (place === null || (namespace !== undefined && place[1] !== namespace)) {
+  if (place === null || (namespaces.length > 0 && !namespaces.includes(place[1] ?? ''))) {
     return false;
   }
   const isNamed = typeof workload === 'object' && namingKinds.includes(workload.kind);

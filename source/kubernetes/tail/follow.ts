@@ -1,7 +1,7 @@
 import type { HistoryGap } from '../objects/history-gap.js';
 import { Informer, type InformerState, type ObjectUpdate } from '../objects/informer.js';
 import type { ObjectKind } from '../objects/kind.js';
-import type { ObjectChange, ObjectPage, ObjectSource } from '../objects/object-source.js';
+import type { ObjectChange, ObjectPage, ObjectRange, ObjectSource } from '../objects/object-source.js';
 import { type BatchedChange, FloodBatches } from './flood-batches.js';
 import { MissingNodes } from './missing-nodes.js';
 import { limitOf, TailModel, type TailSelectors, tailedKinds } from './tail-model.js';
@@ -23,8 +23,8 @@ export type DatedGap = HistoryGap & { readonly atMs: number };
 
 export interface FollowOptions {
   readonly source: ObjectSource;
-  /** Undefined for all. */
-  readonly namespace: string | undefined;
+  /** Empty for all namespaces. */
+  readonly namespaces: readonly string[];
   readonly selectors?: TailSelectors | undefined;
   /** The model of a replay of the past, which this follower continues. */
   readonly earlier?: TailModel | undefined;
@@ -50,7 +50,7 @@ const partialPodsMin = 2_000;
 
 /**
  * Reads pods, workloads and events at one revision, and keeps a model in step with their changes. It has its own watch
- * for each kind, because a command uses it too, and each watch must start at the revision of the first read.
+ * for each kind and namespace, because a command uses it too, and each watch must start at the revision of the first read.
  */
 export class TailFollower {
   /** Undefined until the first read is complete. */
@@ -63,6 +63,8 @@ export class TailFollower {
   rereads = 0;
   /** The latest gaps, oldest first. */
   historyGaps: readonly DatedGap[] = [];
+  /** The objects that are followed, in the order of reading. */
+  readonly ranges: readonly ObjectRange[];
   readonly #options: FollowOptions;
   /** True if the model is of a lost history, from which the next model inherits nothing. */
   #isBroken = false;
@@ -77,6 +79,8 @@ export class TailFollower {
   constructor(options: FollowOptions) {
     this.#options = options;
     this.#missingNodes = new MissingNodes(options);
+    const namespaces = options.namespaces.length === 0 ? [undefined] : options.namespaces;
+    this.ranges = tailedKinds.flatMap((kind) => namespaces.map((namespace) => ({ kind, namespace })));
     for (const kind of tailedKinds) {
       this.#batches.set(
         kind,
@@ -90,10 +94,10 @@ export class TailFollower {
 
   /** Runs until the signal is aborted. Rejects if the first read fails, or if etcd refuses a watch. */
   run(): Promise<void> {
-    const { source, namespace, signal, nowMs, sleep } = this.#options;
+    const { source, signal, nowMs, sleep } = this.#options;
     return new Informer({
       ...{ source, signal, nowMs, sleep },
-      ranges: tailedKinds.map((kind) => ({ kind, namespace })),
+      ranges: this.ranges,
       list: async (round) => {
         const { revision } = await this.read(round);
         this.#missingNodes.follow(this.model);
@@ -153,16 +157,17 @@ export class TailFollower {
     signal: AbortSignal,
     atRevision = 0,
   ): Promise<{ readonly model: TailModel; readonly revision: number }> {
-    const { source, namespace, selectors, nowMs, sleep } = this.#options;
+    const { source, selectors, nowMs, sleep } = this.#options;
     const model = new TailModel(selectors);
     model.isPartial = true;
     const isAgain = this.model !== undefined;
     const startMs = nowMs();
     const count = { objects: 0, bytes: 0 };
     let revision = atRevision;
-    for (const kind of tailedKinds) {
+    for (const range of this.ranges) {
+      const { kind } = range;
       const limit = limitOf(kind);
-      for await (const page of source.readPages({ kind, namespace }, { signal, limit, revision })) {
+      for await (const page of source.readPages(range, { signal, limit, revision })) {
         revision ||= page.revision;
         await this.#takePage(model, kind, page, count);
       }

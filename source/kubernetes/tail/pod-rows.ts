@@ -7,6 +7,7 @@ import type { Row, Span } from '../../base/text/row.js';
 import { fitRow, rowText, rowWidth, span } from '../../base/text/rows.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { type ListFacts, podColumns, podIndent, ranks } from './pod-columns.js';
+import type { PodSort } from './pod-order.js';
 import { recentMs, type Trouble } from './pod-trouble.js';
 import type { PodView } from './pod-view.js';
 import type { WorkloadView } from './workload-view.js';
@@ -92,7 +93,14 @@ export interface Columns extends ListFacts {
   readonly widths: readonly number[];
   /** True if each cause has a line below its pod, in place of a column. */
   readonly isStacked: boolean;
+  readonly sort: PodSort | undefined;
 }
+
+const isSortHeading = ({ text }: Span, sort: PodSort | undefined): boolean => text.toLowerCase() === sort?.by;
+
+/** The sorted column is always shown, and has room for the arrow in its heading. */
+const requireColumn = (claims: readonly Claim[]): readonly Claim[] =>
+  claims.map((claim, at) => (at === 0 ? { width: claim.width + 1, rank: requiredRank } : claim));
 
 export const gap = span('  ');
 const gapWidth = gap.text.length;
@@ -125,16 +133,21 @@ export function* planColumns(
   headWidth: number,
   total: number,
   canStack: boolean,
+  sort?: PodSort,
 ): Steps<Columns> {
   const lines = yield* filterInSteps(all, ({ pods }) => pods !== undefined);
   function* hasAny(test: (cells: Cells) => boolean): Steps<boolean> {
     return (yield* filterInSteps(lines, test)).length > 0;
   }
-  const showsRestarts = total >= wideColumns || (yield* hasAny(({ pods }) => pods?.hasRestarts === true));
+  const showsRestarts =
+    total >= wideColumns ||
+    sort?.by === 'restarts' ||
+    (yield* hasAny(({ pods }) => pods?.hasRestarts === true));
   const list = { total, headWidth, hasPods: lines.length > 0, showsRestarts };
   const claims: (readonly Claim[])[] = [];
   for (const [at, column] of podColumns.entries()) {
-    claims.push(column.claim(yield* measure(lines, 0, ({ columns }) => rowWidth(columns[at] ?? [])), list));
+    const own = column.claim(yield* measure(lines, 0, ({ columns }) => rowWidth(columns[at] ?? [])), list);
+    claims.push(column.heading.some((part) => isSortHeading(part, sort)) ? requireColumn(own) : own);
   }
   const longest = yield* measure(lines, causeWidth.min, ({ cause }) => cellWidth(cause.text));
   const whole = yield* measure(lines, 0, ({ cause, message }) => cellWidth(cause.text || message));
@@ -158,7 +171,12 @@ export function* planColumns(
     own.some(({ width, rank }) => rank <= neededRank && width > (beside[at] ?? 0)),
   );
   const isStacked = canStack && list.hasPods && isCrowded;
-  return { ...list, isStacked, widths: isStacked ? fitColumns(claims, room, gapWidth) : beside.slice(0, -1) };
+  return {
+    ...list,
+    isStacked,
+    sort,
+    widths: isStacked ? fitColumns(claims, room, gapWidth) : beside.slice(0, -1),
+  };
 }
 
 const drawColumns = (cells: readonly Row[], columns: Columns): Row =>
@@ -172,7 +190,11 @@ export const measureColumns = ({ widths }: Columns): number =>
   widths.reduce((sum, width) => sum + (width === 0 ? 0 : gapWidth + width), 0);
 
 export function drawHeader(columns: Columns): Row {
-  const headings = podColumns.map(({ heading }) => heading);
+  const { sort } = columns;
+  const arrow = sort?.isReversed ? '↑' : '↓';
+  const headings = podColumns.map(({ heading }) =>
+    heading.map((part) => (isSortHeading(part, sort) ? span(arrow + part.text, 'accent') : part)),
+  );
   return [...drawColumns(headings, columns), span(columns.isStacked ? '' : '  CAUSE / VERSION', 'dim')];
 }
 

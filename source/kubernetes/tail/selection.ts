@@ -13,6 +13,9 @@ export interface TailTarget {
 export const isExcluded = (texts: readonly string[], namespace: string, name: string): boolean =>
   texts.some((text) => `${namespace}/${name}`.includes(text));
 
+export const isUnhealthy = (trouble: Trouble | undefined): boolean =>
+  trouble !== undefined && trouble.severity !== 'past';
+
 const covers = ({ name, isPart }: TailTarget, text = ''): boolean =>
   name === undefined || (isPart === true && text.includes(name));
 
@@ -57,7 +60,7 @@ export class TailSelection {
   }
 
   admits(trouble: Trouble | undefined): boolean {
-    return !this.#isOnlyUnhealthy || (trouble !== undefined && trouble.severity !== 'past');
+    return !this.#isOnlyUnhealthy || isUnhealthy(trouble);
   }
 
   beginPicture(): void {

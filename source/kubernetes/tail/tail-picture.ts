@@ -7,10 +7,11 @@ import { span } from '../../base/text/rows.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { describeHistoryGap } from '../objects/history-gap.js';
 import { explainNoMatch } from '../objects/list-filter.js';
-import { filterViews } from './filter-views.js';
+import { filterViews, type TailArrangement } from './filter-views.js';
 import type { DatedGap, TailFollower, TailStream } from './follow.js';
 import { recentMs } from './pod-trouble.js';
-import type { TailSelection } from './selection.js';
+import { isUnhealthy, type TailSelection } from './selection.js';
+import { layOutSortedPods } from './sorted-lines.js';
 import { limitOf, type TailModel } from './tail-model.js';
 import {
   layOutPods,
@@ -20,7 +21,7 @@ import {
   type TailRoom,
 } from './workload-lines.js';
 import { foldFinishedJobs, isQuiet, viewWorkloads, type WorkloadView } from './workload-view.js';
-import { sumUpWorkloads } from './workload-words.js';
+import { formatShare, sumUpWorkloads } from './workload-words.js';
 
 /** Returns the time until the next picture. In a large cluster, pictures take about a tenth of the time. */
 export const pacePictures = (shortestMs: number, tookMs: number): number =>
@@ -61,6 +62,31 @@ export function* surveyModel(model: TailModel, selection: TailSelection, nowMs: 
   };
 }
 
+/** A layout, with the counts of what it lists. */
+export interface TailSheet extends TailLayout {
+  readonly summary: string;
+}
+
+function* countPods(views: readonly WorkloadView[]): Steps<number> {
+  let count = 0;
+  yield* visitInSteps(views, ({ pods }) => {
+    count += pods.length;
+  });
+  return count;
+}
+
+/** `3 of 12 pods: 1 unhealthy` */
+function* sumUpListedPods(views: readonly WorkloadView[], all: readonly WorkloadView[]): Steps<string> {
+  let unhealthy = 0;
+  for (const { pods } of views) {
+    unhealthy += (yield* filterInSteps(pods, ({ trouble }) => isUnhealthy(trouble))).length;
+    yield;
+  }
+  const share = formatShare(yield* countPods(views), yield* countPods(all), 'pod');
+  const count = all[0]?.isPartial ? `${share} so far` : share;
+  return unhealthy === 0 ? count : `${count}: ${formatNumber(unhealthy)} unhealthy`;
+}
+
 type Followed = Pick<TailFollower, 'model' | 'stream' | 'cost' | 'rereads'> &
   Partial<Pick<TailFollower, 'historyGaps'>>;
 
@@ -84,7 +110,7 @@ export class TailPicture {
   readonly historyGaps: readonly DatedGap[];
   readonly nowMs: number;
   readonly logLines: ReadonlyMap<string, string>;
-  #laidOut: { readonly id: string; readonly layout: TailLayout } | undefined;
+  #laidOut: { readonly id: string; readonly layout: TailSheet } | undefined;
 
   constructor(
     { model, stream, cost, rereads, historyGaps = [] }: Followed,
@@ -120,23 +146,36 @@ export class TailPicture {
       : span(`reading, ${formatCount(stream.objects, 'object')} so far`, 'dim');
   }
 
-  /**
-   * @param opened the id of the workload to show alone, with all its pods
-   * @param filter applies to each pod's labels, and to the words in its row and in its workload's row
-   */
-  layOut(room: TailRoom, opened?: string, filter = ''): TailLayout {
-    const id = JSON.stringify([room.columns, room.rows, opened, filter]);
+  layOut(room: TailRoom, arrangement: TailArrangement = {}): TailSheet {
+    const id = JSON.stringify([room.columns, room.rows, arrangement]);
     if (this.#laidOut?.id !== id) {
-      this.#laidOut = { id, layout: finishSteps(this.layOutInSteps(room, opened, filter)) };
+      this.#laidOut = { id, layout: finishSteps(this.layOutInSteps(room, arrangement)) };
     }
     return this.#laidOut.layout;
   }
 
-  *layOutInSteps(room: TailRoom, opened: string | undefined, filter: string): Steps<TailLayout> {
+  *layOutInSteps(room: TailRoom, arrangement: TailArrangement): Steps<TailSheet> {
     const warnings = this.#drawWarnings(room.columns);
+    if (this.views === undefined) {
+      return { pinned: warnings, lines: [], summary: '' };
+    }
+    const { opened } = arrangement;
+    const all = yield* filterInSteps(this.views, ({ id }) => opened === undefined || id === opened);
+    const views = yield* filterViews(all, arrangement, this);
     const rest = { ...room, rows: room.rows - warnings.length };
-    const { pinned, lines } = yield* this.#drawViews(rest, opened, filter);
-    return { pinned: [...warnings, ...pinned], lines };
+    const { pinned, lines } = yield* this.#drawViews(views, all, rest, arrangement);
+    return { pinned: [...warnings, ...pinned], lines, summary: yield* this.#sumUp(views, all, arrangement) };
+  }
+
+  *#sumUp(
+    views: readonly WorkloadView[],
+    all: readonly WorkloadView[],
+    { opened, sort }: TailArrangement,
+  ): Steps<string> {
+    if (opened !== undefined || sort !== undefined) {
+      return yield* sumUpListedPods(views, all);
+    }
+    return views.length === all.length ? this.summary : yield* sumUpWorkloads(views, 'workload', all.length);
   }
 
   /** A later compaction does not hide a break. */
@@ -157,35 +196,52 @@ export class TailPicture {
     );
   }
 
-  *#drawViews(room: TailRoom, opened: string | undefined, filter: string): Steps<TailLayout> {
-    if (this.views === undefined) {
-      return { pinned: [], lines: [] };
+  *#explainNoLines(
+    all: readonly WorkloadView[],
+    { filter = '', onlyUnhealthy }: TailArrangement,
+  ): Steps<string> {
+    const candidates = yield* filterViews(all, { onlyUnhealthy }, this);
+    if (candidates.length > 0) {
+      return explainNoMatch(
+        filter,
+        yield* countPods(candidates),
+        onlyUnhealthy ? 'unhealthy pod' : 'pod',
+        true,
+      );
     }
-    const unfiltered = yield* filterInSteps(this.views, ({ id }) => opened === undefined || id === opened);
-    const views = yield* filterViews(unfiltered, filter, this);
+    if (this.gaps.length > 0) {
+      return 'Nothing matches among what was read.';
+    }
+    return all.length > 0
+      ? 'No pod or workload is unhealthy. New problems appear here.'
+      : 'Nothing matches yet. New pods appear here.';
+  }
+
+  *#drawViews(
+    views: readonly WorkloadView[],
+    all: readonly WorkloadView[],
+    room: TailRoom,
+    arrangement: TailArrangement,
+  ): Steps<TailLayout> {
+    const { opened, filter = '', sort } = arrangement;
     const [first] = views;
     if (first === undefined) {
-      const none =
-        this.gaps.length > 0
-          ? 'Nothing matches among what was read.'
-          : 'Nothing matches yet. New pods appear here.';
-      let pods = 0;
-      yield* visitInSteps(unfiltered, (view) => {
-        pods += view.pods.length;
-      });
-      const text = unfiltered.length === 0 ? none : explainNoMatch(filter, pods, 'pod', true);
-      const lines = wrap(text, room.columns).map((line, at) => ({
-        key: `empty ${at}`,
-        row: [span(line, 'dim')],
-      }));
-      return { pinned: [], lines };
+      const lines = wrap(yield* this.#explainNoLines(all, arrangement), room.columns);
+      return {
+        pinned: [],
+        lines: lines.map((line, at) => ({ key: `empty ${at}`, row: [span(line, 'dim')] })),
+      };
     }
-    return yield* opened === undefined
-      ? layOutWorkloads(
-          filter === '' && !this.hasPodNames ? yield* foldFinishedJobs(views) : views,
-          room,
-          this,
-        )
-      : layOutPods(first, room.columns, this);
+    if (sort !== undefined) {
+      return yield* layOutSortedPods(views, sort, room.columns, this);
+    }
+    if (opened !== undefined) {
+      return yield* layOutPods(first, room.columns, this);
+    }
+    return yield* layOutWorkloads(
+      filter === '' && !this.hasPodNames ? yield* foldFinishedJobs(views) : views,
+      room,
+      this,
+    );
   }
 }

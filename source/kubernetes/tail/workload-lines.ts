@@ -72,7 +72,7 @@ export interface TailMoment {
 }
 
 /** One pod, pods that fail alike, or a trouble of the workload itself. */
-interface Entry {
+export interface Entry {
   readonly key: string;
   readonly objectKey: string | undefined;
   readonly goneKey?: string | undefined;
@@ -188,7 +188,7 @@ function* plan(
   return yield* planColumns(cells, headWidth, total, canStack);
 }
 
-const pinHeader = (columns: Columns): readonly TailLine[] => [
+export const pinHeader = (columns: Columns): readonly TailLine[] => [
   { key: 'header', row: cutRow(drawHeader(columns), columns.total) },
 ];
 
@@ -281,7 +281,7 @@ function needsSum(view: WorkloadView): boolean {
   return isActive(view) && !view.isPartial && view.pods.length > 1 && !areAlike;
 }
 
-function* createEntry(
+export function* createEntry(
   view: WorkloadView,
   { id, pods, trouble }: Pick<Fold, 'id' | 'pods'> & Pick<PodView, 'trouble'>,
   { nowMs, logLines }: TailMoment,
@@ -384,7 +384,7 @@ function* pickNews(pods: readonly PodView[], most: number): Steps<readonly PodVi
   );
 }
 
-function drawEntry(
+export function drawEntry(
   workload: WorkloadView,
   { key, objectKey, goneKey, cells, logLine }: Entry,
   columns: Columns,

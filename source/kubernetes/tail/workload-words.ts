@@ -270,13 +270,21 @@ const stateWords: Readonly<Record<WorkloadState, string>> = {
   idle: 'idle',
 };
 
+/** `12 pods`, or `3 of 12 pods` */
+export const formatShare = (shown: number, total: number, noun: string): string =>
+  shown === total ? formatCount(total, noun) : `${formatNumber(shown)} of ${formatCount(total, noun)}`;
+
 /** `12 workloads: 2 in trouble · 1 rolling out · 9 ready` */
-export function* sumUpWorkloads(views: readonly WorkloadView[], noun = 'workload'): Steps<string> {
+export function* sumUpWorkloads(
+  views: readonly WorkloadView[],
+  noun = 'workload',
+  total = views.length,
+): Steps<string> {
   const groups = yield* groupInSteps(views, ({ state }) => stateWords[state]);
   const isPartial = views[0]?.isPartial === true;
   const parts = [...groups]
     .filter(([word]) => !isPartial || word === stateWords.critical)
     .map(([word, some]) => `${formatNumber(some.length)} ${word}`);
-  const count = `${formatCount(views.length, noun)}${isPartial ? ' so far' : ''}`;
+  const count = `${formatShare(views.length, total, noun)}${isPartial ? ' so far' : ''}`;
   return parts.length === 0 ? count : `${count}: ${parts.join(' · ')}`;
 }

@@ -73,7 +73,7 @@ test('etcd 3.7: elections, leases, users and a restricted tree on the screen', a
   const screen = openInspector(t, etcd, '--write');
 
   await t.test('the next candidate holds once the lease of the leader is revoked', async () => {
-    await screen.see('1:Keys');
+    await screen.see(/1:?Keys/u);
     screen.type('1');
     await screen.see(new RegExp(`${first} +holder.*\\n.*${second} +waits #1`, 'u'));
     screen.type('X');
@@ -127,7 +127,7 @@ test('etcd 3.7: elections, leases, users and a restricted tree on the screen', a
     screen.type('\x0f');
     await confirmPlan(screen, 'Turn authentication on');
     const ann = openInspector(t, etcd, '--user=ann:hunter2');
-    await ann.see('1:Keys');
+    await ann.see(/1:?Keys/u);
     ann.type('1');
     await ann.see(/test1\.1 +a .*\n.*only what this user may read/u);
   });

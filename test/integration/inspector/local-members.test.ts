@@ -21,7 +21,7 @@ async function quit(shell: Shell): Promise<void> {
 
 test('N starts a second member next to a single local member', async (t) => {
   const shell = await openShell(t, ['local']);
-  await shell.see('4:Members');
+  await shell.see(/4:?Members/u);
   shell.type('4');
   await shell.see('1 of 1 member responding');
   shell.type('N\r');

@@ -28,7 +28,7 @@ test('a replay of pods ends at a break, and does not wait for a lost revision', 
     past: { client, start: { revision, time: { atMs: 1 } }, newest: revision + 9 } as unknown as TailPast,
     options: {
       source,
-      namespace: undefined,
+      namespaces: [],
       signal,
       nowMs: Date.now,
       sleep: settle,

@@ -134,7 +134,7 @@ function listPartsOfView(
     parts.map((part) => ({ ...part, hasKey: (key) => hasKey(key) && part.hasKey(key) }));
   if (name !== undefined && !(kind.kind === 'Pod' && request.nameParts.includes(name))) {
     // The read of the past is bounded, and must not be filled with the pods of other workloads.
-    const scope = { workload: { kind: kind.kind, name } };
+    const scope = { namespaces: [], workload: { kind: kind.kind, name } };
     return narrow(listParts(range, request, isOnlyUnhealthy), (key) => mayBeInScope(key, scope));
   }
   // A field selector for pods says nothing about their workloads.

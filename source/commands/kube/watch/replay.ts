@@ -16,7 +16,7 @@ import type { StoredObject } from '../../../kubernetes/objects/object-source.js'
 import { type FollowOptions, TailFollower } from '../../../kubernetes/tail/follow.js';
 import { graceMs } from '../../../kubernetes/tail/pod-trouble.js';
 import type { TailSelection } from '../../../kubernetes/tail/selection.js';
-import { type TailModel, tailedKinds } from '../../../kubernetes/tail/tail-model.js';
+import type { TailModel } from '../../../kubernetes/tail/tail-model.js';
 import { TailPicture } from '../../../kubernetes/tail/tail-picture.js';
 import type { CommandIo } from '../../shared/command.js';
 import { queueMessages } from '../../shared/message-queue.js';
@@ -62,13 +62,13 @@ export class TailReplay {
 
   constructor(replay: Replay) {
     const { past, options } = replay;
-    const {
-      source: { root },
-      namespace,
-    } = options;
+    const { root } = options.source;
     this.#replay = replay;
     this.#follower = new TailFollower({ ...options, source: new EtcdObjects(past.client, root) });
-    this.#followed = tailedKinds.map((kind) => ({ kind, prefix: keysOf(root, { kind, namespace }).from }));
+    this.#followed = this.#follower.ranges.map((range) => ({
+      kind: range.kind,
+      prefix: keysOf(root, range).from,
+    }));
     this.#nowMs = past.start.time?.atMs;
   }
 

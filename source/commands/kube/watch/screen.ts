@@ -118,9 +118,10 @@ export class TailScreen {
   #drawChanges({ entries, routines, hasPast }: TailChanges, rows: number, columns: number): readonly Row[] {
     const reach = hasPast ? describeReach(entries[0]) : 'reading earlier changes';
     const { namespace } = this.#subject;
+    const namespaces = namespace === undefined ? [] : [namespace];
     return [
       headingRow('Changes', [span(reach, 'dim'), span('newest last', 'dim')], columns),
-      ...drawPodChanges(entries, { namespace }, rows - 1, columns, routines),
+      ...drawPodChanges(entries, { namespaces }, rows - 1, columns, routines),
     ];
   }
 

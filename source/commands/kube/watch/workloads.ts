@@ -60,7 +60,8 @@ export async function showWorkloads(
   const signal = AbortSignal.any([io.signal, ended.signal]);
   let wake = (): void => undefined;
   const options: FollowOptions = {
-    ...{ source, namespace, selectors, signal, nowMs: io.now },
+    ...{ source, selectors, signal, nowMs: io.now },
+    namespaces: namespace === undefined ? [] : [namespace],
     sleep: (delayMs) => (delayMs === 0 ? setImmediate() : sleep(delayMs, undefined, { signal })),
     onChange: () => wake(),
   };

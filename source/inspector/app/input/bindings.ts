@@ -5,7 +5,7 @@ import { hasRoomForPreview } from '../../ui/preview.js';
 import { type PaneOf, panes } from '../layout/panes.js';
 import { listTabbedPanes, paneKey } from '../layout/tabs.js';
 import { type AppEvent, type AppState, domainEvent } from '../reduce.js';
-import { describeNoKubernetes } from '../registry-root.js';
+import { describeNoKubernetes, explainNoRegistry } from '../registry-root.js';
 import { copySelection, explainNothingToCopy } from './copy-selection.js';
 import { requestKinds } from './palette/kind-commands.js';
 import { showKind } from './palette/twins/objects.js';
@@ -30,19 +30,39 @@ function showPane(state: AppState, pane: PaneId): readonly AppEvent[] {
 
 function showNeighbourPane(state: AppState, by: 1 | -1): readonly AppEvent[] {
   const { focus } = state.ui;
-  const tabbed = listTabbedPanes(state);
+  const skipsValue = focus !== 'value' && state.value.key === undefined;
+  const tabbed = listTabbedPanes(state).filter((pane) => pane !== 'value' || !skipsValue);
   return showPane(state, tabbed.at((tabbed.indexOf(focus) + by) % tabbed.length) ?? focus);
 }
 
-/** One number shortcut per pane. The manual page lists them as a single line. */
-export const numberedBindings: readonly AppBinding[] = paneIds.map((pane) => ({
+const createNumberBinding = (pane: PaneId): AppBinding => ({
   keys: [paneKey(pane)],
   action: `app.show-${pane}`,
   name: panes[pane].name,
   description: `show ${pane}`,
   disabled: (state) => (listTabbedPanes(state).includes(pane) ? undefined : describeNoKubernetes(state)),
   run: (state) => showPane(state, pane),
-}));
+});
+
+/** The tail searches for the pods itself, so it also opens before triage has found Kubernetes, and on a copy of its keys. */
+const tailBinding: AppBinding = {
+  ...createNumberBinding('tail'),
+  description: 'show the pod tail: the pods by workload, and their changes',
+  hint: (state) =>
+    ['overview', 'watch'].includes(state.ui.focus) && state.tail.hasKubernetes ? 'tail pods' : undefined,
+  disabled: (state) =>
+    state.triage.kubernetes.kind === 'absent' && explainNoRegistry(state, 'pods/') !== undefined
+      ? 'There are no pods to follow: no Kubernetes stores its objects in this etcd.'
+      : undefined,
+  run: ({ ui }) => [
+    { to: 'ui', event: { type: 'focus', pane: 'tail', isOpened: ui.returns.at(-1) !== 'tail' } },
+  ],
+};
+
+/** One shortcut per tab. The manual page lists the numbers as a single line. */
+export const numberedBindings: readonly AppBinding[] = paneIds.map((pane) =>
+  pane === 'tail' ? tailBinding : createNumberBinding(pane),
+);
 
 /** Escape dismisses the notice, in addition to what it does in the pane. */
 export function dismissNotice({ ui }: AppState): readonly AppEvent[] {
@@ -54,15 +74,17 @@ const returnToNow: readonly AppEvent[] = [
 ];
 
 /**
- * Each escape leaves one thing: the past or the search for a moment, then the pane. Value and Watch are left
- * before the past, because they show a detail of the pane that opened them.
+ * Each escape leaves one thing: the past or the search for a moment, then the pane. Value, Watch and the pod
+ * tail are left before the past, because they show a detail of the pane that opened them.
  */
 function leaveNearest(state: AppState): readonly AppEvent[] {
   const { focus, openers, returns, moment } = state.ui;
   const opener = returns.at(-1) ?? openers.at(-1);
   const isPast = moment !== undefined || state.time.search !== undefined;
-  if (opener !== undefined && (!isPast || focus === 'value' || focus === 'watch')) {
-    return focusPane(opener);
+  if (opener !== undefined && (!isPast || ['value', 'watch', 'tail'].includes(focus))) {
+    // A pause that is left here has begun with the opening of Watch.
+    const resumes = focus === 'watch' ? [domainEvent('watch', { type: 'log-followed' })] : [];
+    return [...resumes, ...focusPane(opener)];
   }
   return isPast ? returnToNow : [];
 }
@@ -96,10 +118,7 @@ function closeView<Id extends PaneId>(state: AppState, id: Id): readonly AppEven
   }
   // A history that was opened from a list has no value behind it to return to.
   const isBareHistory = id === 'value' && state.value.isOpenedOnHistory;
-  // A pod tail that another pane has opened returns to that pane.
-  const isWholeTail = id === 'watch' && state.watch.tail.isShown && state.watch.tail.opened === undefined;
-  const leavesToo = isBareHistory || isWholeTail;
-  return [domainEvent(id, closing), ...(leavesToo ? (leaving ?? []) : [])];
+  return [domainEvent(id, closing), ...(isBareHistory ? (leaving ?? []) : [])];
 }
 
 export const copyBinding: AppBinding = {
@@ -112,7 +131,7 @@ export const copyBinding: AppBinding = {
   run: copySelection,
 };
 
-/** Shortcuts that work everywhere except in a text field or a dialog. Panes override only escape and /. */
+/** Shortcuts that work everywhere except in a text field or a dialog. Panes override only escape, /, p and ctrl+z. */
 export const globalBindings: readonly AppBinding[] = [
   copyBinding,
   {
@@ -209,7 +228,7 @@ export const globalBindings: readonly AppBinding[] = [
   {
     keys: ['ctrl+z'],
     action: 'app.suspend',
-    description: 'suspend and return to the shell; fg resumes',
+    description: 'suspend and return to the shell, except in Objects and the pod tail; fg resumes',
     run: () => [{ to: 'ui', event: { type: 'suspend' } }],
   },
   {

@@ -45,6 +45,17 @@ export function isTyping(state: AppState): boolean {
   );
 }
 
+/** True while a page, the palette, a question or a dialog covers the panes. */
+export function isPaneCovered(state: AppState): boolean {
+  const { reader, palette, leaving } = state.ui;
+  return (
+    reader !== undefined ||
+    palette !== undefined ||
+    leaving === 'asked' ||
+    findDialogHost(state) !== undefined
+  );
+}
+
 function typeIntoField<Id extends DialogHostId>(
   state: AppState,
   id: Id,
@@ -200,7 +211,7 @@ export function handleKey(state: AppState, press: KeyPress): readonly AppEvent[]
 function routeKey(state: AppState, typedPress: KeyPress): readonly AppEvent[] {
   const press = isTyping(state) ? typedPress : latinPress(typedPress);
   if (freeKeys.includes(press.name)) {
-    return runShortcut(state, globalBindings, press) ?? [];
+    return runShortcut(state, isPaneCovered(state) ? globalBindings : listPaneShortcuts(state), press) ?? [];
   }
   if (isTooSmall(state.ui)) {
     return press.name === 'q' ? quit(state) : [];

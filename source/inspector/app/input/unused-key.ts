@@ -67,7 +67,6 @@ const rowsMax = 2;
 /** The replacement for a shortcut from k9s, lazygit or an earlier release, by pane and shortcut. */
 const advice: Readonly<Record<string, ShortcutRefusal>> = {
   'keys d': [advise('delete', 'to delete the selection (shows a plan first)'), advise('y', 'for its value')],
-  'objects p': [advise('P', 'to show only unhealthy objects'), 'p tails the pods in Overview and Watch.'],
   'watch o': [advise('T', 'to go to the key in the tree')],
   'watch r': [advise('B', 'to see what changes most')],
   'keys a': [advise('m', 'to search below this directory, or A to search all keys')],

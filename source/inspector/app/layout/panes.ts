@@ -19,6 +19,7 @@ import { membersPane } from '../../members/view/pane.js';
 import { objectsPane } from '../../objects/view/pane.js';
 import { overviewPane } from '../../overview/view/pane.js';
 import type { PaneId } from '../../state/intent.js';
+import { tailPane } from '../../tail/view/pane.js';
 import { findTimeTypingHandler } from '../../time/view/bindings.js';
 import { timeDialog } from '../../time/view/dialog.js';
 import { triagePane } from '../../triage/view/pane.js';
@@ -39,6 +40,7 @@ export const panes: { readonly [Id in PaneId]: PaneOf<Id> } = {
   triage: triagePane,
   actions: actionsPane,
   objects: objectsPane,
+  tail: tailPane,
 };
 
 export function contentOf<Id extends PaneId>(state: AppState, id: Id, size: PaneSize): PaneContent {
@@ -99,6 +101,7 @@ export const dialogHosts: { readonly [Id in DialogHostId]: DialogHost<Id> } = {
   triage: createDialogHost<'triage'>(triagePane),
   actions: createDialogHost<'actions'>(actionsPane),
   objects: createDialogHost<'objects'>(objectsPane),
+  tail: createDialogHost<'tail'>(tailPane),
 };
 
 export function findTypingHandler<Id extends DialogHostId>(

@@ -9,13 +9,23 @@ import type { AppState } from '../reduce.js';
 import { hasKubernetes } from '../registry-root.js';
 import { panes } from './panes.js';
 
-/** The number key of a pane. */
-export const paneKey = (pane: PaneId): string => `${paneIds.indexOf(pane)}`;
+/** The shortcut that opens a pane. */
+export const paneKey = (pane: PaneId): string => (pane === 'tail' ? 'p' : `${paneIds.indexOf(pane)}`);
 
-/** The panes that have a tab. Objects has one where there is Kubernetes, or a table. */
-export function listTabbedPanes(state: AppState): readonly PaneId[] {
-  return paneIds.filter((id) => id !== 'objects' || state.objects.open !== undefined || hasKubernetes(state));
+/** Objects and the pod tail have a tab where there is Kubernetes, or while they have something to show. */
+function hasTab(state: AppState, id: PaneId): boolean {
+  switch (id) {
+    case 'objects':
+      return state.objects.open !== undefined || hasKubernetes(state);
+    case 'tail':
+      return state.ui.focus === id || state.tail.picture !== undefined || hasKubernetes(state);
+    default:
+      return true;
+  }
 }
+
+export const listTabbedPanes = (state: AppState): readonly PaneId[] =>
+  paneIds.filter((id) => hasTab(state, id));
 
 function countProblems(severities: readonly Severity[]): TabCount | undefined {
   const problems = severities.filter(isProblem);
@@ -32,16 +42,20 @@ function countMembers({ members: { evidence, findings }, contexts }: AppState): 
   return countProblems(members.map((member) => memberSeverity(member, findings)));
 }
 
-function countObjects({ triage: { kubernetes } }: AppState): TabCount | undefined {
-  const count =
-    kubernetes.kind === 'judged' ? (kubernetes.pods?.unhealthy ?? 0) + (kubernetes.nodes?.unhealthy ?? 0) : 0;
+function countUnhealthy(
+  { triage: { kubernetes } }: AppState,
+  kinds: readonly ('pods' | 'nodes')[],
+): TabCount | undefined {
+  const counts = kubernetes.kind === 'judged' ? kinds.map((kind) => kubernetes[kind]?.unhealthy ?? 0) : [];
+  const count = counts.reduce((sum, each) => sum + each, 0);
   return count === 0 ? undefined : { count, severity: 'warning' };
 }
 
 const counters: Partial<Record<PaneId, (state: AppState) => TabCount | undefined>> = {
   members: countMembers,
   triage: countFindings,
-  objects: countObjects,
+  objects: (state) => countUnhealthy(state, ['pods', 'nodes']),
+  tail: (state) => countUnhealthy(state, ['pods']),
 };
 
 export function selectTabs(state: AppState): readonly Tab[] {

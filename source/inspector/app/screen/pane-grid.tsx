@@ -8,6 +8,7 @@ import { findPreviewedPath } from '../../keys/preview.js';
 import { previewName, viewPreview } from '../../keys/view/preview.js';
 import { Dashboard } from '../../overview/view/dashboard.js';
 import type { PaneId } from '../../state/intent.js';
+import { TailPane } from '../../tail/view/tail-pane.js';
 import { WatchPane } from '../../watch/view/watch-pane.js';
 import { paneHints } from '../input/shortcuts.js';
 import { findDialogHost } from '../layout/dialogs.js';
@@ -55,6 +56,9 @@ export function PaneGrid(): ReactNode {
         }
         if (pane === 'value' && isOnDirectory) {
           return <DirectoryPreview key={pane} {...slot} />;
+        }
+        if (pane === 'tail') {
+          return <TailPane key={pane} {...slot} />;
         }
         return pane === 'watch' ? (
           <WatchPane key={pane} {...slot} />

@@ -1,6 +1,7 @@
 import type { Binding, ShortcutRefusal } from '../../keymap/binding.js';
 import { listBindings, pagerKeys } from '../../keymap/list-bindings.js';
 import { advise } from '../../keymap/refusal.js';
+import { tableBindings } from '../../keymap/table-bindings.js';
 import { hasPods, type RowFilter } from '../query.js';
 import { nextColumnsSkipped, pageRows } from '../reduce.js';
 import { type ObjectsEvent, type ObjectsState, selectedRow } from '../state.js';
@@ -43,9 +44,6 @@ const explainAllColumns = (state: ObjectsState): string | undefined =>
 
 const explainNoTable = ({ open }: ObjectsState): string | undefined =>
   open === undefined ? 'No table is open.' : undefined;
-
-const explainNoSort = ({ open }: ObjectsState): ShortcutRefusal | undefined =>
-  open?.arrangement.sort === undefined ? [advise('s', 'first, to sort by a column')] : undefined;
 
 const explainNoFilter = ({ open, trail }: ObjectsState): string | undefined =>
   open !== undefined && (isArranged(open.arrangement) || trail.length > 0)
@@ -92,13 +90,13 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     hint: 'filter',
     run: ({ open }) => [setFilter(open?.arrangement.filter ?? '', true)],
   },
-  {
-    keys: ['P'],
-    action: 'objects.problems',
-    description: 'show only unhealthy objects, or all objects again',
-    hint: 'problems',
-    run: () => [{ type: 'unwell-toggled' }],
-  },
+  ...tableBindings<ObjectsState>('objects', {
+    noun: 'objects',
+    unsorted: 'sort by name again',
+    isSorted: ({ open }) => open?.arrangement.sort !== undefined,
+    hasAllNamespaces: ({ open }) => !open?.query.namespaces.length,
+    explainNoNamespace: explainNoNamespaces,
+  }),
   {
     keys: ['right'],
     action: 'objects.pods',
@@ -137,30 +135,6 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     description: 'undelete objects of this table; in the past, restore the selected object',
     disabled: explainNoTable,
     run: () => [{ type: 'restore-wanted' }],
-  },
-  {
-    keys: ['n'],
-    action: 'objects.namespace',
-    isOnRow: true,
-    description:
-      'show only the namespace of the selected object, or all again; the choice stays for other kinds',
-    hint: ({ open }) => (open?.query.namespaces.length ? 'all namespaces' : 'namespace'),
-    disabled: explainNoNamespaces,
-    run: () => [{ type: 'namespace-toggled' }],
-  },
-  {
-    keys: ['s'],
-    action: 'objects.sort',
-    description: 'sort by the next column; after the last column, sort by name again',
-    hint: 'sort',
-    run: () => [{ type: 'column-sorted', by: 1 }],
-  },
-  {
-    keys: ['S'],
-    action: 'objects.reverse',
-    description: 'reverse the order',
-    disabled: explainNoSort,
-    run: () => [{ type: 'sort-reversed' }],
   },
   {
     keys: ['ctrl+w'],

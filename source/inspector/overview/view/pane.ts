@@ -8,7 +8,6 @@ import { arrange, findOverviewSubject, findSelected, listShown } from './arrange
 import { moveSideways, moveVertically } from './cursor.js';
 import { followLink, snapshotLink } from './links.js';
 import { itemLines, titleRow } from './tile.js';
-import { hasPodsTile } from './tiles/pods.js';
 
 const undeleteAnywhere: Intent = {
   type: 'undelete-wanted',
@@ -27,14 +26,6 @@ export const overviewBindings: readonly Binding<OverviewState, OverviewEvent>[] 
       'show the selected finding, member, directory, node, pod or change in its pane, or unfold an event',
     hint: (state) => findSelected(state)?.link.hint,
     run: (state) => [followLink(findSelected(state)?.link ?? { hint: '', intents: [] })],
-  },
-  {
-    keys: ['p'],
-    action: 'overview.tail-pods',
-    description: 'tail the changes of all pods, by workload',
-    hint: ({ kubernetes: { kind } }) => (kind === 'judged' || kind === 'reading' ? 'tail pods' : undefined),
-    isOffered: ({ kubernetes }) => hasPodsTile(kubernetes),
-    run: () => [{ type: 'link-followed', intents: [{ type: 'tail-pods', namespaces: [] }] }],
   },
   {
     keys: ['b'],

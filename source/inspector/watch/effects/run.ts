@@ -31,7 +31,6 @@ import { exportLog } from './export-log.js';
 import { getKnownTimes, LogPast, readStoppedPast } from './log-past.js';
 import { sampleLoad } from './sample-load.js';
 import { spreadMessages } from './spread-messages.js';
-import { TailRun } from './tail-run.js';
 
 type Dispatch = (event: WatchEvent) => void;
 type OpenWatch = Extract<WatchEffect, { type: 'open-watch' }>;
@@ -352,7 +351,6 @@ class LoggedWatch {
 /** The open watch of each session, which has one log at a time. */
 const openWatches = perSession(() => ({
   current: undefined as LoggedWatch | undefined,
-  tail: undefined as TailRun | undefined,
   sampling: undefined as AbortController | undefined,
 }));
 
@@ -383,20 +381,6 @@ export const runWatchEffect: RunEffect<WatchEffect, WatchEvent, Services> = (eff
       break;
     case 'read-earlier':
       open.current?.readEarlier();
-      break;
-    case 'show-tail':
-      if (open.tail === undefined || open.tail.hasFailed || open.tail.namespace !== effect.namespace) {
-        open.tail?.stop();
-        open.tail = new TailRun(services, effect.namespace, dispatch);
-      }
-      open.tail.hasLogLines = effect.hasLogLines;
-      open.tail.setShown(true);
-      break;
-    case 'lay-out-tail':
-      void open.tail?.layOut(effect.request, effect.picture);
-      break;
-    case 'hide-tail':
-      open.tail?.setShown(false);
       break;
     case 'sample-load':
       open.sampling?.abort();

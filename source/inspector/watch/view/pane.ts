@@ -14,18 +14,17 @@ import { nameSpans, nameWidth, shortKeyName } from '../../../keyspace/watch/rows
 import { routineRow } from '../../../keyspace/watch/rows/routine-row.js';
 import type { LogEntries } from '../../../keyspace/watch/watch-log.js';
 import { explainNoMatch } from '../../../kubernetes/objects/list-filter.js';
+import { insertMarkers, placeMarkers } from '../../components/markers.js';
 import { messageLines } from '../../components/message-lines.js';
 import type { DialogModel, PaneContent, PaneLine, PaneModel, PaneSize } from '../../components/pane-model.js';
-import { createFilterHandler, createTypingHandler, filterField } from '../../components/text-field.js';
+import { createTypingHandler, filterField } from '../../components/text-field.js';
 import { titleRoom } from '../../components/title-room.js';
 import { listedLog, shownEntries } from '../selection.js';
-import { changeRate, countFolded, type WatchEvent, type WatchState } from '../state.js';
+import { changeRate, countFolded, shareLog, type WatchEvent, type WatchState } from '../state.js';
 import { findWatchSubject, watchBindings } from './bindings.js';
 import { changeLines, changeTitle } from './change-dialog.js';
 import { changeBindings, noiseBindings, topBindings } from './dialog-bindings.js';
-import { clearedSpans, insertMarkers, placeMarkers } from './markers.js';
 import { noiseLines, noiseTitle } from './noise-dialog.js';
-import { tailContent } from './tail-content.js';
 import { topLines, topTitle } from './top-dialog.js';
 
 const separator = span(' ─ ', 'dim');
@@ -59,6 +58,10 @@ function streamSpans({ stream, pause, log, file }: WatchState): Row {
 function typesSpans({ filter: { types } }: WatchState): Row {
   return types === 'all' ? [] : [separator, span(`${types} only`, 'accent')];
 }
+
+/** Stays in the title when the line of the "clear" has scrolled away. */
+const clearedSpans = ({ filter }: WatchState): Row =>
+  filter.cleared ? [separator, span('cleared', 'accent')] : [];
 
 /** Filters and names in fewer cells would say nothing. */
 const askedMin = 16;
@@ -235,7 +238,7 @@ function addMarkerLines(
   const entries = [above, ...shown, below].flatMap((number) =>
     number === undefined ? [] : (log.peek(number) ?? []),
   );
-  const markers = placeMarkers(state, entries)
+  const markers = placeMarkers(shareLog(state), entries)
     .map((marker) => ({ ...marker, index: marker.index - (above === undefined ? 0 : 1) }))
     .filter(({ index }) => index >= 0 && index <= lines.length);
   return insertMarkers(lines, markers, (marker, at) => ({
@@ -270,9 +273,6 @@ function logLines(state: WatchState, size: PaneSize): readonly PaneLine[] {
 }
 
 export function watchContent(state: WatchState, size: PaneSize): PaneContent {
-  if (state.tail.isShown) {
-    return tailContent(state, size);
-  }
   const lines = logLines({ ...state, rows: Math.max(0, size.rows) }, size);
   const { stream } = state;
   return {
@@ -328,12 +328,6 @@ function dialogView(state: WatchState, size: PaneSize): DialogModel<WatchState, 
   }
 }
 
-const setTailFilter = (text: string, isTyping: boolean): WatchEvent => ({
-  type: 'tail-filter-typed',
-  text,
-  isTyping,
-});
-
 const typeLogFilter = (typed: string) =>
   createTypingHandler<WatchEvent>(typed, {
     onText: (text) => [{ type: 'filter-typed', text }],
@@ -347,19 +341,9 @@ export const watchPane: PaneModel<WatchState, WatchEvent> = {
   bindings: watchBindings,
   subject: findWatchSubject,
   footer: ['escape', 'p', 'space', 'return', 'u', '/', 'W', 'd', 'D', 'l', 'y', 'h', 'c'],
-  close: ({ tail, filter }) => {
-    if (tail.isShown) {
-      return { type: tail.opened ? 'tail-left' : 'tail-closed' };
-    }
-    return filter.scope && { type: 'tail-toggled' };
-  },
+  close: ({ filter }) => filter.scope && { type: 'tail-wanted' },
   view: watchContent,
   dialog: dialogView,
-  typing: ({ typed, tail }) => {
-    if (tail.isShown) {
-      return tail.isTyping ? createFilterHandler(tail.filter, setTailFilter) : null;
-    }
-    return typed === undefined ? null : typeLogFilter(typed);
-  },
+  typing: ({ typed }) => (typed === undefined ? null : typeLogFilter(typed)),
   createResizeEvent: ({ rows, columns }) => ({ type: 'watch-resized', rows, columns }),
 };

@@ -47,7 +47,7 @@ const namespaceColumnsMin = 100;
 
 /** Leaves out what the heading says already: that these are pods, and their namespace. */
 function shortenName({ resource, name }: KeyName, scope: PodScope, columns: number): KeyName {
-  const hasNamespace = scope.namespace === undefined && columns >= namespaceColumnsMin;
+  const hasNamespace = scope.namespaces.length !== 1 && columns >= namespaceColumnsMin;
   return {
     resource: resource === 'pods' ? undefined : resource,
     name: hasNamespace ? name : name.slice(name.indexOf('/') + 1),

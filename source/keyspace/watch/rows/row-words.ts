@@ -80,7 +80,7 @@ function mayHaveCause(change: LoggedChange, words: ChangeWords | undefined): boo
   }
   const isCalm =
     words !== undefined && !words.ratings?.some((each) => each === 'critical' || each === 'warning');
-  return change.type === 'updated' && !isCalm && mayBeInScope(change.key, {});
+  return change.type === 'updated' && !isCalm && mayBeInScope(change.key, { namespaces: [] });
 }
 
 export function describeForRow(change: LoggedChange): ChangeWords | undefined {

@@ -87,7 +87,7 @@ class Play {
   async run(faults: readonly Fault[]): Promise<readonly string[]> {
     const operator = this.#operator;
     try {
-      await operator.see(/7:Objects/u);
+      await operator.see(/7:?Objects/u);
       await operator.command('pods');
       await operator.see(/╭ Objects/u);
       await operator.command(`key ${markKey}`);
@@ -151,7 +151,7 @@ class Play {
       await this.#settle(other);
     }
     this.#backup = random.chance(50) ? await store.backUp() : this.#backup;
-    await operator.press('3', 'p');
+    await operator.press('3');
     const writes = [...store.writes];
     openLate(2);
     const rows = await this.#markLog();
@@ -328,7 +328,7 @@ class Play {
 
   async #judgeLateLog(rows: readonly string[], writes: readonly Write[]): Promise<void> {
     const late = this.#late ?? assert.fail();
-    await late.see(/1:Keys/u);
+    await late.see(/1:?Keys/u);
     await late.press('3', '/', `!${hiddenWord}`, keys.enter);
     await late.waitUntilRight((frame) => {
       const fault = findPastFault(readBox(frame, 'Watch').rows, rows, writes, this.#mark);

@@ -221,8 +221,8 @@ export const views: readonly View[] = [
   {
     name: 'the pod tail',
     inputs: [':', 'tail', '\r'],
-    boxes: ['Watch'],
-    findFault: compareObjects('Watch', 'deployments', /^.. shop\/(\w+) +(\d+\/\d+)/u),
+    boxes: ['Pods'],
+    findFault: compareObjects('Pods', 'deployments', /^.. shop\/(\w+) +(\d+\/\d+)/u),
   },
   {
     name: 'Objects',

@@ -10,9 +10,6 @@ const globalKeys = globalBindings.flatMap(({ keys }) => keys);
 
 /** The meaning of an action is the last part of its name, unless it is listed here. */
 const synonyms: Readonly<Record<string, readonly string[]>> = {
-  // The two views of Watch.
-  'tail-pods': ['watch.workloads'],
-  watch: ['watch.workloads'],
   'fold-all': ['keys.collapse-all'],
   new: ['members.add'],
   more: ['keys.search-all'],
@@ -36,7 +33,10 @@ const navigationKeys = ['return', 'escape', 'space', 'left', 'right', 'h', 'l'];
 const searchActions = ['value.next-hit', 'value.previous-hit'];
 
 /** `m` adds a marker as in the logs of k9s. Elsewhere it reads more, which Watch does by scrolling. */
-const logActions = ['watch.marker'];
+const logActions = ['watch.marker', 'tail.marker'];
+
+/** ctrl+z shows the problems as in k9s. `p` has no pane to open in the tail. */
+const ownKeys: Readonly<Record<string, readonly string[]>> = { objects: ['ctrl+z'], tail: ['ctrl+z', 'p'] };
 
 function listMeanings(action: string): readonly (string | undefined)[] {
   const listed = Object.keys(synonyms).filter((name) => synonyms[name]?.includes(action));
@@ -71,7 +71,9 @@ describe('key bindings', () => {
     for (const id of paneIds) {
       const keys = panes[id].bindings.flatMap((binding) => binding.keys);
       assert.equal(new Set(keys).size, keys.length, `a key twice in ${id}: ${keys.join(' ')}`);
-      const taken = keys.filter((key) => globalKeys.includes(key) && key !== 'escape' && key !== '/');
+      const taken = keys.filter(
+        (key) => globalKeys.includes(key) && !['escape', '/', ...(ownKeys[id] ?? [])].includes(key),
+      );
       assert.deepEqual(taken, [], `${id} uses keys that mean something everywhere`);
     }
   });

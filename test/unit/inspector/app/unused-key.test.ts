@@ -6,7 +6,7 @@ import { listPaneShortcuts } from '../../../../source/inspector/app/input/shortc
 import { subjectKinds } from '../../../../source/inspector/app/input/subjects/kinds.js';
 import { memberActions } from '../../../../source/inspector/app/input/subjects/member.js';
 import { panes } from '../../../../source/inspector/app/layout/panes.js';
-import { listTabbedPanes } from '../../../../source/inspector/app/layout/tabs.js';
+import { listTabbedPanes, paneKey } from '../../../../source/inspector/app/layout/tabs.js';
 import type { AppState } from '../../../../source/inspector/app/reduce.js';
 import { spokenLines } from '../../../../source/inspector/app/screen/screen-reader.js';
 import { keyLabel } from '../../../../source/inspector/keymap/labels.js';
@@ -33,7 +33,7 @@ const paneKeys = [
 const advised: Partial<Record<PaneId, string[]>> = {
   keys: [...'deanR'],
   value: [...'mwy'],
-  objects: [...'ep'],
+  objects: ['e'],
   watch: [...'orfn'],
   members: [...'pua'],
 };
@@ -41,7 +41,7 @@ const advised: Partial<Record<PaneId, string[]>> = {
 const isHandled = (id: PaneId, key: string): boolean =>
   keysOf(id).includes(key) || advised[id]?.includes(key) === true;
 
-const focusOn = (state: AppState, id: PaneId): AppState => pressKeys(state, `${paneIds.indexOf(id)}`).state;
+const focusOn = (state: AppState, id: PaneId): AppState => pressKeys(state, paneKey(id)).state;
 
 describe('a key that does nothing', () => {
   let empty: AppState;

@@ -295,12 +295,17 @@ describe('small parts', () => {
       drawTabs(createTabs(0, { Members: 1, Triage: 3, Objects: 12 }), 80),
       ' 0:Overview 1:Keys 2:Value 3:Watch 4:Members▲1 5:Triage▲3 6:Actions 7:Objects▲12',
     );
+    const pods: Tab = { key: 'p', name: 'Pods', isActive: false, count: 9, severity: 'warning' };
+    assert.equal(
+      drawTabs([...createTabs(0, { Members: 1, Triage: 3, Objects: 9 }), pods], 80),
+      ' 0Overview 1Keys 2Value 3Watch 4Members▲1 5Triage▲3 6Actions 7Objects▲9 p:Pods▲9',
+    );
     for (let columns = 40; columns <= 120; columns += 1) {
       const active = columns % names.length;
       const tabs = createTabs(active, { Members: 7, Triage: 25, Objects: 5_000 });
       const line = drawTabs(tabs, columns);
       assert.match(line, /^ 0\S* +1\S* +2\S* +3\S* +4\S*▲7 +5\S*▲25 +6\S* +7\S*▲99\+$/u);
-      assert.ok(line.length <= columns && line.includes(`${active}:${names[active]}`), line);
+      assert.ok(line.length <= columns && new RegExp(`${active}:?${names[active]}`).test(line), line);
       for (const { index, 0: label } of line.matchAll(/\S+/gu)) {
         assert.equal(findTabAt(tabs, columns, index)?.key, label[0]);
         assert.equal(findTabAt(tabs, columns, index + label.length - 1)?.key, label[0]);

@@ -45,10 +45,7 @@ test('the pod tail reports a restore, and the verdict goes and comes with Kubern
     crash(client, screen, 'a-lost');
     await restore(client, screen, {});
     assert.match(screen.frame, /▲ [\d:]+ the revision went back from/u);
-    assert.deepEqual(
-      [getState().watch.tail.picture?.views, getState().triage.kubernetes.kind],
-      [[], 'absent'],
-    );
+    assert.deepEqual([getState().tail.picture?.views, getState().triage.kubernetes.kind], [[], 'absent']);
     await restore(client, screen);
     assert.match(screen.frame, /CrashLoopBackOff/u);
     assert.equal(getState().triage.kubernetes.kind, 'judged');
@@ -77,8 +74,8 @@ test('p opens the tail while Kubernetes is still looked for, and the tail starts
   await withScreen({ client }, async (screen) => {
     await screen.press('0');
     screen.inspector.runtime.dispatch({
-      to: 'overview',
-      event: { type: 'kubernetes-judged', check: { kind: 'searching' } },
+      to: 'triage',
+      event: { type: 'kubernetes-checked', check: { kind: 'searching' } },
     });
     await screen.press('p');
     await screen.advance(1_000);

@@ -92,7 +92,7 @@ test('a deleted pod stays selected in its table, the tail, the search and Overvi
     await screen.click(screen.lines[row]?.indexOf('8s7mn') ?? 0, row);
     client.write('/registry/pods/shop/web-6d4b75cb6d-8s7mn', undefined, screen.clock.nowMs());
     await screen.advance(6_000);
-    for (const pane of ['overview', 'objects', 'keys', 'watch'] as const) {
+    for (const pane of ['overview', 'objects', 'keys', 'tail'] as const) {
       screen.inspector.runtime.dispatch({ to: 'ui', event: { type: 'focus', pane } });
       await screen.advance(500);
       assert.match(screen.frame, /❯.*8s7mn.*(?:gone|no longer listed)/u);

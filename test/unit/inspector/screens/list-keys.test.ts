@@ -71,6 +71,7 @@ const paneLists: Readonly<Record<PaneId, ListCase>> = {
     options: () => ({ client: new FakeClient(objectsCluster).up() }),
     open: pressing(':pods', 'return'),
   },
+  tail: { options: () => ({ client: new FakeClient(objectsCluster).up() }), open: pressing('p', 's') },
 };
 
 const dialogLists: Readonly<Record<string, ListCase>> = {

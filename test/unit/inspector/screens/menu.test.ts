@@ -32,7 +32,7 @@ test('at 80×24, the menu of every pane fits on the screen, with all its entries
     await screen.advance(1_000);
     client.write(pod, value, screen.clock.nowMs());
     await screen.press(':', `key ${pod}`);
-    for (const typed of '\r0234567') {
+    for (const typed of '\r023456p7') {
       await screen.type(typed);
       await screen.advance(500);
       await screen.press('?');
@@ -44,9 +44,9 @@ test('at 80×24, the menu of every pane fits on the screen, with all its entries
       await screen.press('escape');
     }
     await screen.press('?', 'end', 'left');
-    assert.match(screen.frame, /❯5 +Triage +7 +Objects/u);
+    assert.match(screen.frame, /❯6 +Actions +p +Pods/u);
     await screen.press('return');
-    assert.equal(stateOf(screen).ui.focus, 'triage');
+    assert.equal(stateOf(screen).ui.focus, 'actions');
   });
 });
 
@@ -131,7 +131,7 @@ test('a list that follows its newest row does not take the help along', async ()
     const run = (action: string) => pressKeys(choose(stateOf(screen), action), 'return').state;
     assert.equal(run('selected.value').value.key, '/app/a');
     assert.notEqual(run('watch.pause').watch.pause, undefined);
-    for (const action of ['watch.detail', 'watch.details', 'watch.follow-key', 'selected.delete']) {
+    for (const action of ['watch.detail', 'watch.follow-key', 'selected.delete']) {
       assert.match(run(action).ui.toast?.text ?? '', /selection has changed/u, action);
     }
   });

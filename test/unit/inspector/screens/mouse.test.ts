@@ -66,14 +66,14 @@ describe('the mouse', () => {
 
   test('goes to a tab', async () => {
     await withScreen(open(120, 40), async (screen) => {
-      await screen.click(...cellOf(screen, '5:Triage'));
+      await screen.click(...cellOf(screen, 'Triage'));
       assert.match(screen.frame, /╭ Triage/);
       await screen.click(119, 1);
       await screen.click(3, 0);
       assert.match(screen.frame, /╭ Triage/, 'nothing is there');
       await screen.type(':pods\r');
       await screen.press('1');
-      await screen.click(...cellOf(screen, '7:Objects'));
+      await screen.click(...cellOf(screen, 'Objects'));
       assert.match(screen.frame, /╭ Objects ─ pods/);
     });
   });
@@ -92,7 +92,7 @@ describe('the mouse', () => {
 
   test('turns what lies over the panes and clicks through nothing', async () => {
     await withScreen(open(80, 24), async (screen) => {
-      const members = cellOf(screen, '4:Members');
+      const members = cellOf(screen, 'Members');
       await screen.press('?');
       await screen.wheel(40, 12, 1);
       assert.equal(screen.inspector.runtime.getState().ui.reader?.cursor, 3);
@@ -123,7 +123,7 @@ describe('the mouse', () => {
       await screen.type(':mouse off');
       await screen.press('return');
       assert.equal(reports(screen), false);
-      await screen.click(...cellOf(screen, '4:Members'));
+      await screen.click(...cellOf(screen, 'Members'));
       assert.match(screen.frame, /╭ Keys/);
       await screen.type(':mouse on');
       await screen.press('return');

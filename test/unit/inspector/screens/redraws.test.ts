@@ -89,7 +89,7 @@ test('leases draw no idle pod tail whose list of changes is full, and a new pod 
         await screen.advance(100);
         return pattern.test(screen.frame);
       });
-    await screen.press('3', 'w');
+    await screen.press('p');
     await see(/shop\/web.*Changes ─/su);
     renewLease();
     for (let pod = 0; pod < 100; pod += 1) {

@@ -21,7 +21,7 @@ describe('the tabs', () => {
         await screen.advance(1_000);
         assert.match(
           screen.frame,
-          /^Panes: 0 Overview, 1 Keys, 2 Value, 3 Watch, 4 Members \(1 problem, critical\), 5 Triage \(\d+ problems, \w+\), 6 Actions, 7 Objects \(2 problems, warning\)$/mu,
+          /^Panes: 0 Overview, 1 Keys, 2 Value, 3 Watch, 4 Members \(1 problem, critical\), 5 Triage \(\d+ problems, \w+\), 6 Actions, 7 Objects \(2 problems, warning\), p Pods \(1 problem, warning\)$/mu,
         );
       },
     );
@@ -32,10 +32,10 @@ describe('the tabs', () => {
       { client: new FakeClient(clusterWith(kubernetesWith([sickNode]))).up() },
       async (screen) => {
         await screen.advance(1_000);
-        assert.match(screen.lines[1] ?? '', / 7:Objects▲1$/u);
-        await screen.press('0', 'shift+tab');
+        assert.match(screen.lines[1] ?? '', / 7:?Objects▲1 +p:Pods$/u);
+        await screen.press('0', 'shift+tab', 'shift+tab');
         assert.match(screen.frame, /╭ Objects ─ nodes/u);
-        await screen.press('tab');
+        await screen.press('tab', 'tab');
         assert.match(screen.frame, /╭ Overview/u);
       },
     );

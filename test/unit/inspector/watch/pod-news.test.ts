@@ -52,7 +52,11 @@ function restarted(name: string, restartCount: number, exitCode: number): Stored
 
 const ready = (name: string): StoredValue => replica(name, startMs, readyStatus(startMs));
 
-function draw(entries: readonly LogEntry[], rows: number, scope: PodScope = {}): readonly string[] {
+function draw(
+  entries: readonly LogEntry[],
+  rows: number,
+  scope: PodScope = { namespaces: [] },
+): readonly string[] {
   const log = new WatchLog();
   for (const entry of entries) {
     log.push(entry);
@@ -99,7 +103,7 @@ test('the steps of a start are left out of the past, unless its workload is sele
   const start = [past(undefined, starting), past(starting, ready('web-a1-x'))];
   assert.equal(draw(start, 9).length, 1);
   assert.equal(
-    draw(start, 9, { namespace: 'shop', workload: { kind: 'Deployment', name: 'web' } }).length,
+    draw(start, 9, { namespaces: ['shop'], workload: { kind: 'Deployment', name: 'web' } }).length,
     2,
   );
   assert.equal(

@@ -5,8 +5,11 @@ import { rowText } from '../../../../source/base/text/rows.js';
 import { reduceOverview } from '../../../../source/inspector/overview/reduce.js';
 import { initialOverview } from '../../../../source/inspector/overview/state.js';
 import { changesTile } from '../../../../source/inspector/overview/view/tiles/changes.js';
+import { reduceTail } from '../../../../source/inspector/tail/reduce.js';
+import { initialTail } from '../../../../source/inspector/tail/state.js';
+import { tailContent } from '../../../../source/inspector/tail/view/pane.js';
 import { reduceWatch } from '../../../../source/inspector/watch/reduce.js';
-import { initialWatch, type WatchEvent } from '../../../../source/inspector/watch/state.js';
+import { initialWatch, shareLog, type WatchEvent } from '../../../../source/inspector/watch/state.js';
 import { watchPane } from '../../../../source/inspector/watch/view/pane.js';
 import { chooseFolds } from '../../../../source/keyspace/watch/filter.js';
 import { parseTerms } from '../../../../source/keyspace/watch/filter-terms.js';
@@ -95,9 +98,14 @@ function createCluster() {
       return items.flatMap((item) => item.rows.map(rowText)).join('\n');
     },
     tail(): string {
-      send({ type: 'tail-pods', namespaces: [] });
       settle();
-      return watch();
+      let tail = initialTail;
+      do {
+        tail = reduceTail(tail, { type: 'log-ticked', shared: shareLog(state), nowMs }).state;
+      } while (tail.changes?.isSearching);
+      return tailContent(tail, room)
+        .lines.map(({ row }) => rowText(row))
+        .join('\n');
     },
   };
 }

@@ -125,7 +125,7 @@ export const settle = (): Promise<void> => new Promise((resolve) => setImmediate
 export async function follow(source: FakeObjects, retries: (() => void)[] = []): Promise<TailFollower> {
   const follower = new TailFollower({
     source,
-    namespace: undefined,
+    namespaces: [],
     signal: new AbortController().signal,
     nowMs: () => source.nowMs,
     sleep: (delayMs) => (delayMs === 0 ? Promise.resolve() : new Promise((resolve) => retries.push(resolve))),

@@ -93,7 +93,7 @@ describe('the follower of pods', () => {
       const room = { columns: 30 + random.below(100), rows: 3 + random.below(40) };
       const draw = (picture: TailPicture) =>
         [undefined, ...(picture.views ?? []).map(({ id }) => id)].flatMap((id) =>
-          listRows(picture.layOut(room, id)),
+          listRows(picture.layOut(room, { opened: id })),
         );
       assert.deepEqual(follower.model?.pods, (await follow(source)).model?.pods);
       assert.deepEqual(draw(followed), draw(read));
@@ -112,7 +112,7 @@ describe('the follower of pods', () => {
     const follower = await follow(source);
     const draw = (picture: TailPicture) =>
       [undefined, ...(picture.views ?? []).map(({ id }) => id)].flatMap((id) =>
-        listRows(picture.layOut({ columns: 120, rows: 40 }, id)),
+        listRows(picture.layOut({ columns: 120, rows: 40 }, { opened: id })),
       );
     for (let round = 0; round < 4 * Number(process.env['ETCDSCOPE_SEEDS'] ?? 10); round += 1) {
       await settle();

@@ -78,8 +78,8 @@ describe('the tail of a large cluster', () => {
       const run = countReads(follower.model);
       const [survey, surveyReads] = run(surveyModel(follower.model, allPods(), nowMs));
       const picture = new TailPicture(follower, allPods(), nowMs, undefined, survey);
-      const [, listReads] = run(picture.layOutInSteps(room, undefined, 'shop'));
-      const [{ lines }, openedReads] = run(picture.layOutInSteps(room, survey.views[0]?.id, ''));
+      const [, listReads] = run(picture.layOutInSteps(room, { filter: 'shop' }));
+      const [{ lines }, openedReads] = run(picture.layOutInSteps(room, { opened: survey.views[0]?.id }));
       assert.equal(
         new Set(lines.flatMap(({ objectKey }) => objectKey ?? [])).size,
         objects === jobPods ? 1 : pods,
@@ -94,7 +94,7 @@ describe('the tail of a large cluster', () => {
     const source = new FakeObjects([], nowMs);
     const sizes = [0];
     const follower: TailFollower = new TailFollower({
-      ...{ source, namespace: undefined, signal: new AbortController().signal },
+      ...{ source, namespaces: [], signal: new AbortController().signal },
       nowMs: () => nowMs,
       sleep: async () => void sizes.push(follower.model?.pods.size ?? 0),
       onChange: () => undefined,
@@ -151,7 +151,7 @@ describe('the tail of a large cluster', () => {
     };
     const texts: string[] = [];
     const follower: TailFollower = new TailFollower({
-      ...{ source, namespace: undefined, signal: new AbortController().signal },
+      ...{ source, namespaces: [], signal: new AbortController().signal },
       nowMs: () => nowMs,
       sleep: async () => void (follower.partialModel && texts.push(draw(follower.partialModel))),
       onChange: () => undefined,

@@ -4,7 +4,7 @@ import { type PaneId, paneIds } from '../../../state/intent.js';
 import type { KeyHelp, KeySection } from '../../../ui/help.js';
 import { type PaneOf, panes } from '../../layout/panes.js';
 import type { AppState } from '../../reduce.js';
-import { type AppBinding, globalBindings, numberedBindings } from '../bindings.js';
+import { type AppBinding, globalBindings } from '../bindings.js';
 import { selectionOf } from '../subjects/action.js';
 import { type SubjectKind, subjectKinds } from '../subjects/kinds.js';
 
@@ -17,11 +17,11 @@ export const describeBinding = (
   mayActAtOnce: binding.changes === 'this-host',
 });
 
-const isNumbered = (binding: AppBinding): boolean => numberedBindings.includes(binding);
+const isNumbered = ({ keys: [key = ''] }: AppBinding): boolean => /^\d$/u.test(key);
 
 function globalHelp(): readonly KeyHelp[] {
-  const names = paneIds.map((id) => panes[id].name.toLowerCase());
-  const numbers = { keys: `0…${paneIds.length - 1}`, description: names.join(', ') };
+  const names = globalBindings.filter(isNumbered).map(({ name = '' }) => name.toLowerCase());
+  const numbers = { keys: `0…${names.length - 1}`, description: names.join(', ') };
   return [numbers, ...globalBindings.filter((binding) => !isNumbered(binding)).map(describeBinding)];
 }
 

@@ -10,7 +10,6 @@ import { clickOverview } from '../../../overview/view/cursor.js';
 import type { PaneId } from '../../../state/intent.js';
 import { splitRange } from '../../../ui/settings.js';
 import { isListing } from '../../../value/state.js';
-import { findDialogHost } from '../../layout/dialogs.js';
 import { isOnSplit, isTooSmall, type Placement, placementsFor } from '../../layout/layout.js';
 import { contentOf, panes } from '../../layout/panes.js';
 import { selectTabs } from '../../layout/tabs.js';
@@ -19,7 +18,7 @@ import type { Runtime } from '../../runtime.js';
 import { nameCluster } from '../../screen/status-name.js';
 import { selectStatus, statusRows } from '../../screen/status-rows.js';
 import { numberedBindings } from '../bindings.js';
-import { handleKey, isTyping, runPaneBinding } from '../keyboard.js';
+import { handleKey, isPaneCovered, isTyping, runPaneBinding } from '../keyboard.js';
 import { findPendingView } from '../pending-view.js';
 import type { MouseReport } from './reports.js';
 
@@ -39,20 +38,6 @@ function dispatchAll(target: Target, events: readonly AppEvent[]): void {
 
 function pressInPane(target: Target, pane: PaneId, name: string): void {
   dispatchAll(target, runPaneBinding(target.getState(), pane, createPress(name)));
-}
-
-/**
- * True while a page, the palette, a question or a dialog covers the panes. It gets the wheel as it gets the
- * keys.
- */
-function isCovered(state: AppState): boolean {
-  const { reader, palette, leaving } = state.ui;
-  return (
-    reader !== undefined ||
-    palette !== undefined ||
-    leaving === 'asked' ||
-    findDialogHost(state) !== undefined
-  );
 }
 
 function placementAt(state: AppState, { column, row }: MouseReport): Placement | undefined {
@@ -235,7 +220,7 @@ export function handleMouse(target: Target, report: MouseReport): void {
   if (!state.ui.settings.mouse || isTooSmall(state.ui)) {
     return;
   }
-  const covered = isCovered(state);
+  const covered = isPaneCovered(state);
   if (report.kind === 'press') {
     if (!covered) {
       grabSplitOrClick(target, report);

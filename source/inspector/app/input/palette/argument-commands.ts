@@ -56,8 +56,8 @@ function keysOf(bindings: readonly Bound[], wanted: string): string {
   return binding === undefined ? '' : keyLabels(binding);
 }
 
-/** Filters Keys or Objects if that pane is focused, and otherwise Watch. */
-function applyFilter({ ui, watch }: AppState, text: string): readonly AppEvent[] {
+/** Filters Keys, Objects or the pod tail if that pane is focused, and otherwise Watch. */
+function applyFilter({ ui }: AppState, text: string): readonly AppEvent[] {
   if (ui.focus === 'keys') {
     return [
       { to: 'keys', event: { type: 'search-begun' } },
@@ -68,8 +68,8 @@ function applyFilter({ ui, watch }: AppState, text: string): readonly AppEvent[]
   if (ui.focus === 'objects') {
     return [{ to: 'objects', event: { type: 'object-filter-typed', text, isTyping: false } }];
   }
-  if (watch.tail.isShown) {
-    return [focusPane('watch'), { to: 'watch', event: { type: 'tail-filter-typed', text, isTyping: false } }];
+  if (ui.focus === 'tail') {
+    return [{ to: 'tail', event: { type: 'tail-filter-typed', text, isTyping: false } }];
   }
   return [focusPane('watch'), ...filterWatch(text)];
 }
@@ -243,7 +243,7 @@ export const argumentCommands: readonly Command[] = [
   {
     name: 'filter',
     argument: { label: 'TEXT', isRequired: true },
-    description: 'filter Keys, the object table or Watch',
+    description: 'filter Keys, the object table, the pod tail or Watch',
     keys: keysOf(panes.watch.bindings, 'watch.filter'),
     run: applyFilter,
   },

@@ -43,18 +43,19 @@ function focusPane(state: AppState, pane: PaneId): readonly AppEvent[] {
 /** Shortcuts of panes that do what a command with a plain name does. */
 const twins: ReadonlySet<string> = new Set([
   'overview.snapshot',
-  'overview.tail-pods',
   'keys.compare',
   'keys.mark',
   'keys.sort',
   'keys.separator',
   'keys.search-everywhere',
   'value.kubectl',
-  'watch.details',
   'watch.filter',
   'watch.save',
   'watch.top',
   'objects.filter',
+  'tail.filter',
+  'tail.save',
+  'tail.top',
 ]);
 
 const dropPrefix = (name: string): string => name.slice(name.indexOf('.') + 1);
@@ -69,7 +70,7 @@ function paneCommands<Id extends PaneId>(id: Id): readonly Command[] {
     description: binding.description,
     keys: keyLabels(binding),
     isChange: binding.changes !== undefined,
-    needs: id === 'objects' ? 'registry' : binding.needs,
+    needs: id === 'objects' || id === 'tail' ? 'registry' : binding.needs,
     isOffered: binding.isOffered && ((state) => binding.isOffered?.(state[id]) !== false),
     isListed: ({ ui }) =>
       !isMovement(binding) && !twins.has(binding.action) && (ui.focus === id || !isShared(binding.action)),

@@ -61,7 +61,7 @@ export const keyActions: readonly SubjectAction[] = [
     aliases: ['objects.watch'],
     description: 'watch the changes of the key',
     hint: 'watch',
-    isOffered: ({ pane }) => pane !== 'watch',
+    isOffered: ({ pane }) => pane !== 'watch' && pane !== 'tail',
     run: ({ subject: { key = '' } }) =>
       send({ type: 'watch-prefix', prefix: toBytes(key) }, { type: 'focus', pane: 'watch' }),
   },

@@ -26,7 +26,7 @@ interface Listed extends Omit<Item, 'rows'> {
 }
 
 /** The tile is shown from the start, before Kubernetes is found. */
-export const hasPodsTile = (check: OverviewState['kubernetes']): boolean =>
+const hasPodsTile = (check: OverviewState['kubernetes']): boolean =>
   check.kind === 'failed' ? check.isFound : check.kind !== 'absent';
 
 /** Undefined for a cluster without Kubernetes. */

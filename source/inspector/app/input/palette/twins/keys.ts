@@ -96,7 +96,7 @@ export const exportTwin = createTwin(
       throw new ArgumentError('Type a file, or a prefix and a file. Put a name with blanks in quotes.');
     }
     if (!hasPrefix) {
-      return [{ to: 'watch', event: { type: 'export-asked', file: text } }];
+      return [{ to: ui.focus === 'tail' ? 'tail' : 'watch', event: { type: 'export-asked', file: text } }];
     }
     const key = parseKeyOrLiteral(prefix);
     return [

@@ -1,12 +1,10 @@
 /** The lines that the operator adds to a list of changes: markers, and the place of the last "clear". */
 
-import { clockTime } from '../../../base/text/quantities.js';
-import type { Row } from '../../../base/text/row.js';
-import { span } from '../../../base/text/rows.js';
-import type { LogEntry } from '../../../keyspace/watch/log-entry.js';
-import { isBefore, type LogPosition } from '../../../keyspace/watch/log-position.js';
-import type { Marker } from '../../../keyspace/watch/rows/marker-row.js';
-import type { WatchState } from '../state.js';
+import { clockTime } from '../../base/text/quantities.js';
+import type { LogEntry } from '../../keyspace/watch/log-entry.js';
+import { isBefore, type LogPosition } from '../../keyspace/watch/log-position.js';
+import type { Marker } from '../../keyspace/watch/rows/marker-row.js';
+import type { SharedLog } from '../state/shared-log.js';
 
 /** A marker, and the number of the listed entries that are above it. */
 interface PlacedMarker extends Marker {
@@ -15,10 +13,9 @@ interface PlacedMarker extends Marker {
 
 /** Returns the markers of a list whose oldest entry comes first, in their order. */
 export function placeMarkers(
-  { markers, filter }: WatchState,
+  { markers, cleared }: Pick<SharedLog, 'markers' | 'cleared'>,
   entries: readonly LogEntry[],
 ): readonly PlacedMarker[] {
-  const { cleared } = filter;
   const place = (position: LogPosition, verb: string, note = ''): PlacedMarker => ({
     kind: 'marker',
     text: `${verb} at ${clockTime(position.atMs)}${note}`,
@@ -37,7 +34,3 @@ export function insertMarkers<Line>(
 ): readonly Line[] {
   return markers.reduceRight((all, marker, at) => all.toSpliced(marker.index, 0, toLine(marker, at)), lines);
 }
-
-/** Stays in the title when the line of the "clear" has scrolled away. */
-export const clearedSpans = ({ filter }: WatchState): Row =>
-  filter.cleared ? [span(' ─ ', 'dim'), span('cleared', 'accent')] : [];

@@ -9,63 +9,44 @@ import {
 import { isPastChange } from '../../keyspace/watch/pod-news.js';
 import type { PodScope } from '../../keyspace/watch/pod-scope.js';
 import type { Routine } from '../../keyspace/watch/routines/routine.js';
-import type { RoutineIndex } from '../../keyspace/watch/routines/routine-index.js';
 import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
 import { listNodeTerms, splitFilter } from '../../kubernetes/objects/list-filter.js';
-import { isTailNarrowed, selectedTailLine, type TailState } from './tail.js';
+import { findSelectedLine } from './layout.js';
+import type { TailChanges, TailState } from './state.js';
 
-export interface TailChanges {
-  readonly log: WatchLogView;
-  /** A new gap corrects earlier marks, of which the excerpts have copies. */
-  readonly gap: WatchLogView['lastGap'];
-  /** Earlier changes take the place of the edge, so a new edge needs a new search. */
-  readonly edge: WatchLogView['edge'];
-  /** The excerpts are searched again if other changes are folded than when they were made. */
-  readonly corrections: number;
-  readonly routines: readonly Routine[];
-  readonly selected: LogExcerpt;
-  /** Undefined if the selection is the whole scope. */
-  readonly others: LogExcerpt | undefined;
-  readonly isSearching: boolean;
-}
-
-interface TailPane {
-  readonly tail: TailState;
-  readonly tailChanges: TailChanges | undefined;
-  readonly log: WatchLogView | undefined;
-  readonly routines?: RoutineIndex | undefined;
-  readonly rows: number;
-  readonly columns: number;
-}
+/** False until the operator moves the cursor, opens a workload or sets a filter. */
+export const isNarrowed = ({ cursor, arrangement: { opened, filter = '' } }: TailState): boolean =>
+  cursor.line !== undefined || opened !== undefined || filter !== '';
 
 /**
  * Returns the scopes of the selected line and of the tail. An opened workload or a filter narrows the tail to one
  * workload. A filter that matches no workload, such as `kubelet`, applies to the changes. So does `node:n1`.
  */
-export function findScopes(state: TailPane): { readonly selected: PodScope; readonly whole: PodScope } {
-  const { namespace, opened, filter, cursor } = state.tail;
+export function findScopes(state: TailState): { readonly selected: PodScope; readonly whole: PodScope } {
+  const { namespaces, cursor } = state;
+  const { opened, filter = '' } = state.arrangement;
   const nodes = listNodeTerms(filter);
   const onNodes = nodes.length > 0 ? { filter: nodes.join(' ') } : {};
   const isWhole = opened === undefined && nodes.length === splitFilter(filter).length;
-  const whole = { namespace, ...onNodes };
+  const whole = { namespaces, ...onNodes };
   if (isWhole && nodes.length > 0 && cursor.line === undefined) {
     return { selected: whole, whole };
   }
-  const { workload: view, objectKey } = selectedTailLine(state.tail, state) ?? {};
+  const { workload: view, objectKey } = findSelectedLine(state) ?? {};
   const own: PodScope = view
-    ? { namespace: view.namespace, workload: view.workload ?? 'none', ...onNodes }
-    : { namespace, ...(filter !== '' && { filter }) };
+    ? { namespaces: [view.namespace], workload: view.workload ?? 'none', ...onNodes }
+    : { namespaces, ...(filter !== '' && { filter }) };
   const isPod = objectKey !== undefined && objectKey !== view?.facts?.key;
   return {
-    selected: isPod ? { namespace: own.namespace, podKey: objectKey } : own,
+    selected: isPod ? { namespaces: own.namespaces, podKey: objectKey } : own,
     whole: isWhole ? whole : own,
   };
 }
 
 /** The cursor starts on the worst workload, whose errors must not hide the changes of the others. */
-function findListedScopes(state: TailPane): ReturnType<typeof findScopes> {
-  const whole = { namespace: state.tail.namespace };
-  return isTailNarrowed(state.tail) ? findScopes(state) : { selected: whole, whole };
+function findListedScopes(state: TailState): ReturnType<typeof findScopes> {
+  const whole = { namespaces: state.namespaces };
+  return isNarrowed(state) ? findScopes(state) : { selected: whole, whole };
 }
 
 const isSame = (one: PodScope | undefined, other: PodScope | undefined): boolean =>
@@ -76,21 +57,22 @@ const hasNewEdge = (known: TailChanges, { edge }: WatchLogView): boolean =>
 
 /**
  * True if the changes need a tick although none has come. A key press leaves the search to that tick.
- * @param mayLag true after a tick or a pause, which can leave entries out. Other new entries bring their own tick, which
+ * @param mayLag true after a tick, a pause or a return to the pane, which can leave entries out. Other new entries bring their own tick, which
  * an idle screen may have deferred.
  */
-export function needsSearch(state: TailPane, mayLag: boolean): boolean {
-  const { tail, tailChanges: known, log } = state;
-  if (!tail.isShown || log === undefined) {
+export function needsSearch(state: TailState, mayLag: boolean): boolean {
+  const known = state.changes;
+  const { log } = state.shared;
+  if (log === undefined) {
     return false;
   }
   const { selected, whole } = findListedScopes(state);
   return (
-    known?.log !== log ||
+    known === undefined ||
     known.isSearching ||
     hasNewEdge(known, log) ||
     (mayLag &&
-      !tail.isPaused &&
+      !state.isPaused &&
       [known.selected, known.others].some((each) => each && each.high < log.next)) ||
     !isSame(known.selected.scope, selected) ||
     !isSame((known.others ?? known.selected).scope, whole)
@@ -116,15 +98,15 @@ function isHeld({ entries }: LogExcerpt, nowMs: number): boolean {
 }
 
 /** @param nowMs the time of the last full second */
-export function searchChanges(state: TailPane, nowMs: number): TailChanges | undefined {
-  const { tail, tailChanges, log } = state;
-  if (!tail.isShown || log === undefined) {
+export function searchChanges(state: TailState, nowMs: number): TailChanges | undefined {
+  const known = state.changes;
+  const { log, routines: index } = state.shared;
+  if (log === undefined) {
     return undefined;
   }
-  const known = tailChanges?.log === log ? tailChanges : undefined;
   const { lastGap: gap, edge } = log;
-  const paused = tail.isPaused ? known : undefined;
-  const { corrections = 0, routines = noRoutines } = paused ?? state.routines ?? {};
+  const paused = state.isPaused ? known : undefined;
+  const { corrections = 0, routines = noRoutines } = paused ?? index ?? {};
   const isValid =
     known !== undefined && known.gap === gap && known.corrections === corrections && !hasNewEdge(known, log);
   const high = paused?.selected.high ?? log.next;
@@ -133,14 +115,13 @@ export function searchChanges(state: TailPane, nowMs: number): TailChanges | und
     const excerpt = isKept ? last : beginExcerpt(high, scope, except);
     return isHeld(excerpt, nowMs)
       ? excerpt
-      : extendExcerpt(excerpt, log, Math.max(high, excerpt.high), entriesMax, state.routines);
+      : extendExcerpt(excerpt, log, Math.max(high, excerpt.high), entriesMax, index);
   };
   const scopes = findListedScopes(state);
   const selected = update(known?.selected, scopes.selected);
   if (selected.entries.length === entriesMax) {
     // Finding the other changes among so many would take long.
     return {
-      log,
       gap,
       edge,
       corrections,
@@ -154,5 +135,5 @@ export function searchChanges(state: TailPane, nowMs: number): TailChanges | und
     ? undefined
     : update(known?.others, scopes.whole, scopes.selected);
   const isSearching = [selected, others].some((each) => each && hasOlderEntries(each, log, entriesMax));
-  return { log, gap, edge, corrections, routines, selected, others, isSearching };
+  return { gap, edge, corrections, routines, selected, others, isSearching };
 }

@@ -27,7 +27,7 @@ describe('the view by workload', () => {
     const keys = Object.fromEntries(stuckRollout(startMs).map(({ key, value }) => [key, value]));
     const client = new FakeClient({ ...demoCluster, keys }).up();
     await withScreen({ client }, async (screen) => {
-      await screen.press('3', 'w');
+      await screen.press('p');
       await see(
         screen,
         /NAME +STATUS.*1\/3 new ready.*1\.4\.2 → 1\.5\.0.*web-7d9f-p8qq +CrashLoopBackOff +3 .*OOMKilled, exit 137/su,
@@ -63,9 +63,9 @@ describe('the view by workload', () => {
       await screen.press('0', ':');
       await screen.type('tail shop');
       await screen.press('return');
-      assert.match(screen.frame, /Watch ─ pods of shop/u);
+      assert.match(screen.frame, /╭ Pods ─ shop/u);
       await screen.press('q');
-      assert.doesNotMatch(screen.frame, /╭ Watch/u);
+      assert.match(screen.frame, /╭ Overview/u);
       await screen.press('3');
       assert.match(screen.frame, /Watch ─ everything/u);
     });
@@ -85,7 +85,7 @@ describe('the view by workload', () => {
         );
         client.write(key, value, screen.clock.nowMs());
       };
-      await screen.press('3', 'w');
+      await screen.press('p');
       await see(screen, /shop\/web.*Changes ─/su);
       create('near', 'n1');
       create('far', 'n10');
@@ -97,7 +97,7 @@ describe('the view by workload', () => {
       assert.match(screen.frame, /^(?!.*\+ ne).*earlier changes are hidden/su);
       await screen.press('0');
       await see(screen, /\+ pods shop\/next/u);
-      await screen.press('3', 'escape');
+      await screen.press('p', 'escape');
       await see(screen, /^(?!.*far).*\+ near.*\+ next/su);
     });
   });
@@ -116,7 +116,7 @@ describe('the view by workload', () => {
       }),
     );
     await withScreen({ client: new FakeClient({ ...demoCluster, keys }).up() }, async (screen) => {
-      await screen.press('3', 'w');
+      await screen.press('p');
       await see(screen, /ErrImageNeverPull/u);
       assert.match(screen.frame, /ErrImageNeverPull.*Container image.*…/u);
       assert.doesNotMatch(screen.frame, /Container image +[·│](?!.*\n.*is not present)/u);
@@ -128,7 +128,7 @@ describe('the view by workload', () => {
     const client = new FakeClient({ ...demoCluster, keys }).up();
     await withScreen({ client }, async (screen) => {
       client.down(startMs);
-      await screen.press('3', 'w');
+      await screen.press('p');
       await see(screen, /not followed/u);
       client.up();
       await see(screen, /web-7d9f-p8qq +CrashLoopBackOff/u);
@@ -142,7 +142,7 @@ describe('the view by workload', () => {
       [...stuckRollout(startMs), ...many].map((each) => [each.key, each.value]),
     );
     await withScreen({ client: new FakeClient({ ...demoCluster, keys }).up() }, async (screen) => {
-      await screen.press('3', 'w');
+      await screen.press('p');
       await see(screen, /303 pods.*OOMKilled/su);
       await screen.press('space', 'return');
       await see(screen, /paused.*web-5c8b-0 .*↓ 2\d\d.*esc back/su);
@@ -226,7 +226,7 @@ describe('the view by workload', () => {
     await withScreen(
       { client: new FakeClient({ ...demoCluster, keys }).up(), columns: 160 },
       async (screen) => {
-        await screen.press('3', 'w');
+        await screen.press('p');
         await see(screen, /shop\/cart/u);
         for (const word of ['kubectl-set', '1.5.0', 'quota', 'memory', '(old)']) {
           await screen.type(`:filter ${word}`);
@@ -264,7 +264,7 @@ describe('the view by workload', () => {
     );
     const client = new FakeClient({ ...demoCluster, keys }).up();
     await withScreen({ client, environment: { ETCDSCOPE_ROOT: tree.root } }, async (screen) => {
-      await screen.press('3', 'w', 'i');
+      await screen.press('p', 'i');
       await see(screen, /1 crash log on this host.*p8qq.*log fatal: \\\S+no database/su);
       await screen.press('i');
       await see(screen, /^(?!.*fatal).*p8qq/su);
@@ -282,7 +282,7 @@ describe('the view by workload', () => {
     const keys = Object.fromEntries(stuckRollout(startMs).map(({ key, value }) => [key, value]));
     const client = new FakeClient({ ...demoCluster, keys }).up();
     await withScreen({ client, environment: { ETCDSCOPE_ROOT: tree.root } }, async (screen) => {
-      await screen.press('3', 'w', 'i');
+      await screen.press('p', 'i');
       await see(screen, /log fatal: postgres:\/\/app:••••@db\/app/u);
     });
   });
@@ -290,10 +290,12 @@ describe('the view by workload', () => {
   test('says so where there is no Kubernetes', async () => {
     const client = new FakeClient({ ...demoCluster, keys: { '/config/a': '1' } }).up();
     await withScreen({ client }, async (screen) => {
-      await screen.press('3');
-      assert.doesNotMatch(screen.frame, /by workload/u);
-      await screen.press('w');
-      await see(screen, /No Kubernetes objects were found/u);
+      await screen.advance(1_000);
+      await screen.press('3', 'p');
+      assert.match(screen.frame, /╭ Watch.*There are no pods to follow/su);
+      assert.doesNotMatch(screen.frame, /p:Pods/u);
+      await screen.press(':', ...'tail', '\r');
+      await see(screen, /No Kubernetes/u);
     });
   });
 });

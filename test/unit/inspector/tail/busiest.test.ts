@@ -4,7 +4,7 @@ import { captureState, kubernetesKeys, pressKeys } from '../app/sessions.js';
 
 test('B shows what changes most from the pod tail, above the list that its rows filter', async () => {
   const inTail = await captureState(kubernetesKeys, {}, ':tail\r');
-  assert.ok(inTail.watch.tail.isShown);
-  const { dialog, tail } = pressKeys(inTail, 'B').state.watch;
-  assert.deepEqual([dialog?.kind, tail.isShown], ['top', false]);
+  assert.equal(inTail.ui.focus, 'tail');
+  const { watch, ui } = pressKeys(inTail, 'B').state;
+  assert.deepEqual([watch.dialog?.kind, ui.focus], ['top', 'watch']);
 });

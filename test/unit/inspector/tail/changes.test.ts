@@ -40,7 +40,7 @@ test('the owner decides which changes belong to a workload, not a similar name',
   ];
   const list = (workload: NonNullable<PodScope['workload']>, namespace = 'shop') =>
     objects
-      .filter((each) => isInScope(write(each), { namespace, workload }))
+      .filter((each) => isInScope(write(each), { namespaces: [namespace], workload }))
       .map(({ key }) => key.split('/').at(-1));
   assert.deepEqual(list({ kind: 'Deployment', name: 'web' }), ['web', 'web-a1', 'web-a1-x']);
   assert.deepEqual(list({ kind: 'StatefulSet', name: 'web' }), ['web-0']);
@@ -53,7 +53,7 @@ test('an excerpt has the newest changes of its scope, also after the log has dro
   const random = seededRandom(seed);
   const log = new WatchLog({ entries: 50, bytes: 100_000 });
   const wanted: number[] = [];
-  let excerpt = beginExcerpt(0, { namespace: 'shop' });
+  let excerpt = beginExcerpt(0, { namespaces: ['shop'] });
   for (let round = 0; round < 100; round += 1) {
     const percent = random.pick([0, 0, 5, 90]);
     for (let left = random.below(50); left > 0; left -= 1) {

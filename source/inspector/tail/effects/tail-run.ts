@@ -7,8 +7,12 @@ import { searchRegistry } from '../../../keyspace/search/find-registry.js';
 import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
 import { TailFollower } from '../../../kubernetes/tail/follow.js';
 import { TailSelection } from '../../../kubernetes/tail/selection.js';
-import { pacePictures, surveyModel, TailPicture } from '../../../kubernetes/tail/tail-picture.js';
-import type { TailLayout } from '../../../kubernetes/tail/workload-lines.js';
+import {
+  pacePictures,
+  surveyModel,
+  TailPicture,
+  type TailSheet,
+} from '../../../kubernetes/tail/tail-picture.js';
 import { changeFeed } from '../../effects/change-feed.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import { joinFeed } from '../../effects/join-feed.js';
@@ -18,7 +22,7 @@ import { idleRedrawMs, sharedTicks } from '../../effects/shared-ticks.js';
 import { createSleep } from '../../effects/sleep.js';
 import { Ticker } from '../../effects/ticker.js';
 import { getListingPorts } from '../../keys/effects/run.js';
-import type { LayoutRequest, TailEvent } from '../tail.js';
+import type { LayoutRequest, TailEvent } from '../state.js';
 import { CrashLogs } from './crash-logs.js';
 
 /** Shortest time between two pictures, in milliseconds. Lines that change faster cannot be read. */
@@ -30,9 +34,9 @@ const partialPictureMs = 1_500;
 /** A pod can become overdue without any change, so a picture is made at least this often. */
 const quietMs = 15_000;
 
-/** Follows the pods of one namespace, or of all, and sends pictures of them while they are shown. */
+/** Follows the pods of some namespaces, or of all, and sends pictures of them while they are shown. */
 export class TailRun {
-  readonly namespace: string | undefined;
+  readonly namespaces: readonly string[];
   hasFailed = false;
   hasLogLines = false;
   readonly #crashLogs: CrashLogs;
@@ -50,8 +54,8 @@ export class TailRun {
   #isPartial = false;
   #cancelClock: () => void = () => {};
 
-  constructor(services: Services, namespace: string | undefined, dispatch: (event: TailEvent) => void) {
-    this.namespace = namespace;
+  constructor(services: Services, namespaces: readonly string[], dispatch: (event: TailEvent) => void) {
+    this.namespaces = namespaces;
     this.#services = services;
     this.#dispatch = dispatch;
     this.#ticker = new Ticker(services, pictureMs, () => void this.#tick());
@@ -91,7 +95,7 @@ export class TailRun {
     const root = await searchRegistry(services.client, getListingPorts(services), place);
     if (root === undefined) {
       throw new ExpectedError(
-        'No Kubernetes objects were found in this etcd. Press w for the list of changes.',
+        'No Kubernetes objects were found in this etcd. Press 3 to watch the changes of its keys.',
       );
     }
     changeFeed(services).requestSpan({ from: root, to: prefixEnd(root) });
@@ -105,7 +109,7 @@ export class TailRun {
         },
         root,
       ),
-      namespace: this.namespace,
+      namespaces: this.namespaces,
       signal,
       nowMs: () => services.nowMs(),
       sleep: (delayMs) => (delayMs === 0 ? nextTurn() : createSleep(services)(delayMs, signal)),
@@ -164,7 +168,7 @@ export class TailRun {
       logLines,
       survey,
     );
-    let layout: TailLayout | undefined;
+    let layout: TailSheet | undefined;
     while (picture.isLarge && layout === undefined && this.#request !== undefined && this.#isWanted) {
       layout = await this.#layOutInTurns(picture, this.#request);
     }
@@ -195,8 +199,8 @@ export class TailRun {
     });
   }
 
-  #layOutInTurns(picture: TailPicture, request: LayoutRequest): Promise<TailLayout | undefined> {
-    const steps = picture.layOutInSteps(request.room, request.opened, request.filter);
+  #layOutInTurns(picture: TailPicture, request: LayoutRequest): Promise<TailSheet | undefined> {
+    const steps = picture.layOutInSteps(request.room, request.arrangement);
     return runInTurns(steps, () => request === this.#request && !this.#stopped.signal.aborted);
   }
 }
