@@ -25,7 +25,7 @@ let plain: AppState;
 
 before(async () => {
   const keys = { ...objectsCluster.keys, ...createNamespace('ingress'), 'jobs/1': 'queued' };
-  kubernetes = await captureState(keys as Record<string, string>, { writable: true });
+  kubernetes = await captureState(keys as Record<string, string>, { writable: true }, ':pods\r', '1');
   plain = await captureState({ '/apisix/routes/1': '{}' }, { writable: true });
 });
 
@@ -173,6 +173,17 @@ describe('a command takes the arguments of the command line', () => {
       }
     });
   }
+
+  test('a namespace or a kind that does not exist is named', () => {
+    const warn = (line: string) => enter(line).state.ui.toast?.text;
+    assert.equal(warn('tail -n ingres'), 'There is no namespace ingres. Did you mean ingress?');
+    assert.match(warn('watch -n nowhere') ?? '', /no namespace nowhere/u);
+    assert.equal(
+      warn('watch --kind po,deploymnts'),
+      'There is no kind deploymnts. Did you mean deployments?',
+    );
+    assert.equal(warn('tail ingress'), undefined);
+  });
 
   test(':defrag plans for the named members only', () => {
     const ids = kubernetes.actions.evidence?.members.slice(1).map(({ id }) => String(id));

@@ -1,12 +1,14 @@
 /** `:watch`, `:tail` and `:top`. On the command line, `tail` is an alias of `watch`, and both also take a kind. */
 
 import { toBytes } from '../../../../../base/bytes/byte-string.js';
+import { findNearestWord } from '../../../../../base/text/nearest-word.js';
 import { parseKeyOrLiteral } from '../../../../../base/text/parse-key-text.js';
+import { safeText } from '../../../../../base/text/safe-text.js';
 import { parseMoment } from '../../../../../keyspace/history/parse-moment.js';
 import { parseTerms } from '../../../../../keyspace/watch/filter-terms.js';
 import type { ObjectKind } from '../../../../../kubernetes/objects/kind.js';
 import { topDimensions } from '../../../../watch/top.js';
-import type { AppEvent, AppState } from '../../../reduce.js';
+import { type AppEvent, type AppState, createNotice } from '../../../reduce.js';
 import { explainNoRegistry, hasKubernetes } from '../../../registry-root.js';
 import { send } from '../../subjects/action.js';
 import { ArgumentError, type Arguments, type Flag, refuseTogether } from '../parse-arguments.js';
@@ -75,6 +77,29 @@ function beginInPast({ ui }: AppState, typed: Arguments): readonly AppEvent[] {
   return [{ to: 'time', event: { type: 'moment-wanted', text, use: 'log' } }];
 }
 
+/** Returns the names of all namespaces; undefined unless triage has read them all. */
+function listNamespaces({ triage: { kubernetes } }: AppState): readonly string[] | undefined {
+  const read = kubernetes.kind === 'judged' ? kubernetes.evidence.namespaces : undefined;
+  return read === undefined || read.total === 0 || read.items.length < read.total
+    ? undefined
+    : read.items.map(({ name }) => name);
+}
+
+/** The view opens all the same, because the operator may wait for a name that does not exist yet. */
+function warnOfUnknown(
+  noun: string,
+  names: readonly string[],
+  known: readonly string[] | undefined,
+): readonly AppEvent[] {
+  const unknown = names.find((name) => known?.includes(name) === false);
+  if (unknown === undefined) {
+    return [];
+  }
+  const near = findNearestWord(unknown, known ?? []);
+  const text = `There is no ${noun} ${unknown}.${near === undefined ? '' : ` Did you mean ${near}?`}`;
+  return [createNotice('warning', safeText(text))];
+}
+
 function showLog(
   state: AppState,
   typed: Arguments,
@@ -95,11 +120,22 @@ function showLog(
   if (problem !== undefined) {
     throw new ArgumentError(`Invalid filter: ${problem}.`);
   }
+  const unknownKinds =
+    typed.flags
+      .get('kind')
+      ?.split(',')
+      .filter((word) => findKind(state, word) === undefined) ?? [];
   const isBare = prefix === '' && typed.flags.size === 0 && filter === '';
   return [
     ...(isBare ? [] : [watchPrefix(prefix)]),
     ...(filter === '' ? [] : filterWatch(filter)),
     focusPane('watch'),
+    ...warnOfUnknown('namespace', namespaces, listNamespaces(state)),
+    ...warnOfUnknown(
+      'kind',
+      unknownKinds,
+      state.objects.catalog?.kinds.map(({ plural }) => plural),
+    ),
     ...beginInPast(state, typed),
   ];
 }
@@ -119,6 +155,7 @@ function showPods(
   const filter = checkFilter(joinFilter([...toFilterTerms(words), typed.flags.get('filter') ?? ''], typed));
   return [
     ...send({ type: 'tail-pods', namespaces, filter, onlyUnhealthy: typed.flags.has('unhealthy') }),
+    ...warnOfUnknown('namespace', namespaces, listNamespaces(state)),
     ...beginInPast(state, typed),
   ];
 }
@@ -164,13 +201,8 @@ export const watchTwin = createTwin(
 );
 
 /** A namespace can have the name of a kind, such as `ingress`. */
-function mayBeNamespace({ triage: { kubernetes } }: AppState, word: string): boolean {
-  if (kubernetes.kind !== 'judged') {
-    return true;
-  }
-  const { items, total } = kubernetes.evidence.namespaces;
-  return items.length < total || items.some(({ name }) => name === word);
-}
+const mayBeNamespace = (state: AppState, word: string): boolean =>
+  listNamespaces(state)?.includes(word) !== false;
 
 export const tailTwin = createTwin(
   { twins: ['watch', 'kube watch'], operands: '[NAMESPACE[,NAMESPACE] | KIND [NAME...] | PREFIX]', flags },
