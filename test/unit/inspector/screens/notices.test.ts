@@ -19,9 +19,9 @@ describe('the notices', () => {
         await screen.advance(12_000);
         client.up();
         await screen.settle();
-        await screen.press('2', 'e');
+        await screen.press('2');
         const before = screen.frame;
-        await screen.press('!');
+        await screen.press('e', '!');
         assertGolden(screen, `notices-${columns}x${rows}`);
         const said = screen.lines.filter((line) => /10:42:\d\d {2}[✔▲✖] /.test(line));
         assert.deepEqual(
