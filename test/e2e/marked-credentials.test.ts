@@ -192,7 +192,8 @@ for (const pane of paneIds) {
         for (const binding of panes[pane].bindings) {
           if (!opening.has(binding.action) && !isMovement(binding) && binding.changes === undefined) {
             await press(binding.keys[0] ?? '', binding.action);
-            await screen.press('escape', paneKey(pane));
+            // In the tail itself, `p` leads to Watch.
+            await screen.press('escape', ...(pane === 'tail' ? ['3'] : []), paneKey(pane));
           }
         }
       });

@@ -52,6 +52,7 @@ export function tableBindings<State>(
       keys: ['S'],
       action: `${prefix}.reverse`,
       description: 'reverse the order',
+      hint: 'reverse',
       disabled: (state) => (isSorted(state) ? undefined : [advise('s', 'first, to sort by a column')]),
       run: () => [{ type: 'sort-reversed' }],
     },

@@ -1,4 +1,5 @@
 import { toBytes } from '../../base/bytes/byte-string.js';
+import { nameScope } from '../../keyspace/watch/pod-scope.js';
 import type { TailArrangement } from '../../kubernetes/tail/filter-views.js';
 import { findNextSort } from '../../kubernetes/tail/pod-order.js';
 import type { Intent } from '../state/intent.js';
@@ -70,7 +71,11 @@ function enterLine(state: TailState): TailStep {
   const { workload, objectKey } = findSelectedLine(state) ?? {};
   const { opened, filter = '' } = state.arrangement;
   if (opened === undefined && workload !== undefined) {
-    return step({ ...arrange(state, { opened: workload.id }), outer: { cursor: state.cursor, filter } });
+    const name = nameScope({ namespaces: [workload.namespace], workload: workload.workload ?? 'none' });
+    return step({
+      ...arrange(state, { opened: workload.id }),
+      outer: { name, cursor: state.cursor, filter },
+    });
   }
   if (objectKey === undefined) {
     return step(state);

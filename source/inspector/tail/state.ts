@@ -57,8 +57,8 @@ export interface TailState extends TailRoom {
   readonly hasLogLines: boolean;
   readonly cursor: TailCursor;
   readonly arrangement: TailArrangement;
-  /** The cursor and the filter to return to from the opened workload. */
-  readonly outer: { readonly cursor: TailCursor; readonly filter: string } | undefined;
+  /** Set while a workload is open: its name, and the cursor and the filter to return to. */
+  readonly outer: { readonly name: string; readonly cursor: TailCursor; readonly filter: string } | undefined;
   readonly isTyping: boolean;
   /** The most lines that the workloads have had. Their part never shrinks, so that the changes below stay in place. */
   readonly linesMax: number;

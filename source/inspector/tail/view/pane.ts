@@ -54,7 +54,7 @@ function drawTitle(state: TailState): Row {
   ]);
   const place = namespaces.length === 0 ? 'all namespaces' : safeText(namespaces.join(', '));
   const room = Math.max(namespacesWidthMin, titleRoom(name, state.columns) - rowWidth(status));
-  return [span(cutEnd(place, room)), ...status, ...remarks];
+  return [span(cutEnd(state.outer?.name ?? place, room)), ...status, ...remarks];
 }
 
 function drawLines(state: TailState): readonly PaneLine[] {
@@ -113,6 +113,7 @@ export const tailPane: PaneModel<TailState, TailEvent> = {
   bindings: tailBindings,
   subject: findSubject,
   footer: ['escape', 'space', 'return', '/', 'P', 's', 'l', 'd', 'n', 'W', 'w', 'y', 'h', 'c'],
+  listUrgentHints: ({ arrangement }) => (arrangement.sort === undefined ? [] : ['escape', 's', 'S']),
   close: ({ outer }) => outer && { type: 'workload-left' },
   view: tailContent,
   typing: ({ isTyping, arrangement: { filter = '' } }) =>

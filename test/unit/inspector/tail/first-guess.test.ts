@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { type Screen, startMs, withScreen } from '../../../support/inspector/harness.js';
@@ -30,12 +31,11 @@ const keys = Object.fromEntries([
   storePod('bank', 'ledger', 1),
 ]);
 
-async function see(screen: Screen, pattern: RegExp): Promise<void> {
-  for (let tick = 0; tick < 20 && !pattern.test(screen.frame); tick += 1) {
+const see = (screen: Screen, pattern: RegExp): Promise<unknown> =>
+  eventually(`the screen shows ${pattern}`, async () => {
     await screen.advance(250);
-  }
-  assert.match(screen.frame, pattern);
-}
+    return pattern.test(screen.frame);
+  });
 
 const withTail = (use: (screen: Screen, client: FakeClient) => Promise<void>): Promise<void> => {
   const client = new FakeClient({ ...demoCluster, keys }).up();
@@ -82,6 +82,7 @@ test('s sorts the pods of all workloads by their restarts, also the healthy pods
   withTail(async (screen) => {
     await screen.press('s');
     assert.match(screen.frame, /↓RESTARTS.*❯ +monitoring\/grafana .* 12 .*p8qq .* 3 .*bank\/ledger .* 1 /su);
+    assert.match(screen.frame, / s sort +S reverse /u);
     await screen.press('S', 'G');
     assert.match(screen.frame, /↑RESTARTS.*❯ +monitoring\/grafana/su);
     await screen.press('s', 's', 's');
@@ -113,7 +114,7 @@ test('d describes a workload as it describes a pod, and the tail keeps its place
     await screen.press('d');
     await see(screen, /Name +web\b/u);
     await screen.press('escape', 'space', 'return', 'y', 'escape');
-    assert.match(screen.frame, /╭ Pods ─ all namespaces ─ paused.*esc back/su);
+    assert.match(screen.frame, /╭ Pods ─ shop\/web ─ paused.*esc back/su);
   }));
 
 test('escape in a paused Watch ends the pause, then clears the filter, and then leaves', () =>
@@ -128,3 +129,14 @@ test('escape in a paused Watch ends the pause, then clears the filter, and then 
     await screen.press('escape');
     assert.equal(findFocus(screen), 'tail');
   }));
+
+test('a sorted list of many pods has the first pods of all, and counts the rest', () => {
+  const many = Array.from({ length: 1_002 }, (_, at) => storePod('bank', `ledger-${at}`, at));
+  const client = new FakeClient({ ...demoCluster, keys: Object.fromEntries(many) }).up();
+  return withScreen({ client }, async (screen) => {
+    await screen.press('p', 's');
+    await see(screen, /❯ +ledger-1001 .* 1,002 pods/su);
+    await screen.press('G');
+    assert.match(screen.frame, /ledger-2 .*\n.* 2 more pods/u);
+  });
+});
