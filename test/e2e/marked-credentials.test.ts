@@ -161,7 +161,7 @@ const views: Readonly<Record<PaneId, readonly (readonly [keys: readonly string[]
 };
 
 /** These shortcuts open the selected value, change or object. */
-const opening: ReadonlySet<string> = new Set(['value.mask', 'value.fold', 'objects.open']);
+const opening: ReadonlySet<string> = new Set(['value.mask', 'value.fold', 'watch.detail', 'objects.open']);
 
 for (const pane of paneIds) {
   for (const [keys, reached] of views[pane]) {

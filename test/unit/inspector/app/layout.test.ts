@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { before, describe, test } from 'node:test';
 import { isTooSmall, placementsFor } from '../../../../source/inspector/app/layout/layout.js';
+import { paneKey } from '../../../../source/inspector/app/layout/tabs.js';
 import { type AppEvent, type AppState, reduceApp } from '../../../../source/inspector/app/reduce.js';
 import { type PaneId, paneIds } from '../../../../source/inspector/state/intent.js';
 import { seededRandom, testSeed } from '../../../support/seeded-random.js';
@@ -58,14 +59,7 @@ describe('layout', () => {
   });
 
   test('gives the focused pane the screen, whatever was pressed and however the terminal was resized', () => {
-    const keys = [
-      ...paneIds.map((_, index) => `${index}`),
-      ...'zyvwpT[]jk',
-      'tab',
-      'shift+tab',
-      'return',
-      'escape',
-    ];
+    const keys = [...paneIds.map(paneKey), ...'zyvwpT[]jk', 'tab', 'shift+tab', 'return', 'escape'];
     const seed = testSeed();
     const random = seededRandom(seed);
     for (let round = 0; round < 100; round += 1) {

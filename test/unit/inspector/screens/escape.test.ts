@@ -4,6 +4,7 @@ import { isTyping } from '../../../../source/inspector/app/input/keyboard.js';
 import { findPendingView } from '../../../../source/inspector/app/input/pending-view.js';
 import { listPaneShortcuts } from '../../../../source/inspector/app/input/shortcuts.js';
 import { findDialogHost } from '../../../../source/inspector/app/layout/dialogs.js';
+import { paneKey } from '../../../../source/inspector/app/layout/tabs.js';
 import { type AppState, resetApp } from '../../../../source/inspector/app/reduce.js';
 import { paneIds } from '../../../../source/inspector/state/intent.js';
 import { eventually } from '../../../support/eventually.js';
@@ -38,7 +39,7 @@ describe('escape', () => {
     test(`leads from every pane and whatever a shortcut opens there to ${firstPane}, and never quits`, async () => {
       const table = await capture(firstPane, ':pods /8s7mn\r');
       const starts = [
-        ...paneIds.map((_, number) => pressKeys(table, `${number}`).state),
+        ...paneIds.map((pane) => pressKeys(table, paneKey(pane)).state),
         await capture(firstPane, '7', 'd'),
         await capture(firstPane, '7', 'h', '\r'),
         await capture(firstPane, ':tail\r', '\r'),

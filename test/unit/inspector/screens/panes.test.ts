@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { paneKey } from '../../../../source/inspector/app/layout/tabs.js';
 import { paneIds } from '../../../../source/inspector/state/intent.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
@@ -64,8 +65,8 @@ describe('panes', () => {
     await withScreen({ client, columns: 40, rows: 10 }, async (screen) => {
       await browseToPod(screen);
       await screen.type(':pods\r');
-      for (const [index] of paneIds.entries()) {
-        await screen.press(`${index}`);
+      for (const pane of paneIds) {
+        await screen.press(paneKey(pane));
         for (const line of screen.lines.slice(2, 9)) {
           assert.match(line, /^[╭│╰].*[╮│╯]$/, line);
         }
