@@ -77,7 +77,6 @@ const advice: Readonly<Record<string, ShortcutRefusal>> = {
   'watch f': [advise('*', 'to show only this key')],
   'watch n': [advise('Q', 'to choose the routine changes that are not listed')],
   'members a': [advise('N', 'to add a member')],
-  'members p': [advise('V', 'to make a learner a voting member')],
   'members u': [advise('e', 'to change the peer URL')],
 };
 
@@ -106,15 +105,14 @@ export function explainUnusedKey(state: AppState, press: KeyPress): string {
   }
   const lead = `${label} does nothing in ${panes[focus].name}.`;
   const uses = listTabbedPanes(state).flatMap((id) => findUse(state, id, press));
+  const ofRows = listActions(state, 'keys', press).map(({ noun }) => `on a ${noun}`);
   if (uses.length === 0) {
-    const elsewhere = listActions(state, 'keys', press).map(({ noun }) => ` It acts on a ${noun}.`);
-    return `${lead}${elsewhere.join('')} ? shows the shortcuts.`;
+    return `${lead} ${ofRows.length === 0 ? '? shows the shortcuts.' : `It works ${formatList(ofRows)}.`}`;
   }
   const sentences = uses.map(
     ({ place, description, condition }) => `In ${place}: ${description}${condition}.`,
   );
-  const full = [lead, ...sentences].join(' ');
-  return full.length <= rowsMax * columns
-    ? full
-    : `${lead} It works in ${formatList(uses.map(({ place, condition }) => place + condition))}.`;
+  const full = [lead, ...sentences, ...ofRows.map((place) => `It also works ${place}.`)].join(' ');
+  const places = [...uses.map(({ place, condition }) => `in ${place}${condition}`), ...ofRows];
+  return full.length <= rowsMax * columns ? full : `${lead} It works ${formatList(places)}.`;
 }

@@ -35,7 +35,7 @@ const advised: Partial<Record<PaneId, string[]>> = {
   value: [...'mwy'],
   objects: ['e'],
   watch: [...'orfn'],
-  members: [...'pua'],
+  members: [...'ua'],
 };
 
 const isHandled = (id: PaneId, key: string): boolean =>
@@ -116,7 +116,7 @@ describe('a key that does nothing', () => {
     const explain = (state: AppState, key: string) => spokenLines(pressKeys(state, '6', key).state)[1];
     assert.equal(
       explain(readOnly, 'delete'),
-      'Notice: Del does nothing in Actions. In Value (2): delete the key (needs :write). In Members (4): remove the selected member (needs :write).',
+      'Notice: Del does nothing in Actions. It works in Value (2) (needs :write), in Members (4) (needs :write) and on a key or directory.',
     );
     assert.doesNotMatch(explain(writable, 'delete') ?? '', /:write/u);
     assert.equal(explain(empty, 'O'), 'Notice: O does nothing in Actions. ? shows the shortcuts.');
