@@ -255,19 +255,6 @@ function goToMatch(state: KeysState, search: KeysSearch): KeysStep {
     : goToRow(closed, match);
 }
 
-/** Opens the value of the selected key. The search stays open, so that escape returns to the other matches. */
-function openMatch(state: KeysState, search: KeysSearch): KeysStep {
-  const match = search.matches[search.selected];
-  if (match === undefined || match.isDirectory) {
-    return goToMatch(state, search);
-  }
-  return step(
-    { ...state, shown: match.path, search: { ...search, isMatchChosen: true } },
-    [],
-    openValue(match.path),
-  );
-}
-
 /** Goes to the directory or the key of the selected usage row in the tree. */
 function goToUsageRow(state: KeysState): KeysStep {
   const place = findUsagePlace(state);
@@ -385,7 +372,6 @@ function reduceSearch(state: KeysState, event: KeysEvent): KeysStep | undefined 
     case 'end-wanted':
       return step({ ...state, search: moveMatchSelection(search, search.matches.length) });
     case 'row-entered':
-      return openMatch(state, search);
     case 'row-opened':
       return goToMatch(state, search);
     case 'search-entered':

@@ -70,7 +70,7 @@ test(`a directory of ${formatNumber(keysMax)} keys is scrolled to its end, given
   shell.type('big/item-123456');
   await shell.see(/\/big\/item-123456/u);
   shell.type('\r');
-  shell.type('l');
+  shell.type('\r');
   await shell.see(/❯ +item-123456 /u);
   shell.type('\x03');
   assert.equal(await shell.backInShell(), 0);

@@ -42,7 +42,7 @@ const explainNoSearchText = ({ search }: KeysState): ShortcutRefusal | undefined
     : undefined;
 
 const explainNoTree = ({ search }: KeysState): string | undefined =>
-  search && 'Go to a match with → first, or close the search.';
+  search && 'Go to a match with ⏎ first, or close the search.';
 
 const explainNoneOpen = ({ tree }: KeysState): string | undefined =>
   [...tree.directories.values()].some(({ path, isOpen }) => isOpen && path !== '')
@@ -74,8 +74,7 @@ export const keysBindings: readonly KeysBinding[] = [
   {
     keys: ['right', 'l'],
     action: 'keys.expand',
-    description: 'open a directory, or go into it; go to a match in the tree',
-    hint: ({ search }) => (search?.matches.length ? 'to tree' : undefined),
+    description: 'open a directory, or go into it',
     run: () => [{ type: 'row-opened' }],
   },
   {

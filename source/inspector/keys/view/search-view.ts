@@ -264,7 +264,7 @@ function damageRows(match: SearchMatch | undefined, columns: number): readonly R
     [],
     ...paragraph(`✖ ${safeText(match.damage)}`, columns, 'critical'),
     ...paragraph(
-      'Press ⏎ to see its value. There, h shows older versions, and :bypass-undo restores one (needs :write).',
+      'Press v to see its value. There, h shows older versions, and :bypass-undo restores one (needs :write).',
       columns,
       'dim',
     ),

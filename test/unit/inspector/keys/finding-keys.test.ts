@@ -35,7 +35,7 @@ describe('/', () => {
       await screen.type('0/app2345');
       await see(screen, /❯\/teams\/app2345 .*searched all 3,001 keys/su);
       await see(screen, /port=2346;/u);
-      await screen.press('return', 'right');
+      await screen.press('return', 'return');
       await see(screen, /❯ +app2345 /u);
     }));
 

@@ -91,15 +91,15 @@ describe('a search of names', () => {
     });
   });
 
-  test('opens a match with one return, and escape returns to the matches', () =>
+  test('opens the value of a match with v, and goes to the tree with return', () =>
     open(async (screen) => {
       await screen.type('/old-keep\r');
       await see(screen, /1 match/u);
-      await screen.press('return');
+      await screen.press('v');
       await see(screen, /Value ─ \/config\/old-keep\/a.*second/su);
       await screen.press('escape');
       await see(screen, /❯\/config\/old-keep\/a/u);
-      await screen.press('right');
+      await screen.press('return');
       await see(screen, /▾ old-keep\/.*❯ +a +second/su);
     }));
 
