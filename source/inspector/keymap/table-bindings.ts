@@ -25,8 +25,7 @@ export function tableBindings<State>(
 ): readonly Binding<State, TableEvent>[] {
   return [
     {
-      // k9s has ctrl+z for this.
-      keys: ['P', 'ctrl+z'],
+      keys: ['P'],
       action: `${prefix}.problems`,
       description: `show only unhealthy ${noun}, or all ${noun} again`,
       hint: 'problems',

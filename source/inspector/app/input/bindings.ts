@@ -131,7 +131,7 @@ export const copyBinding: AppBinding = {
   run: copySelection,
 };
 
-/** Shortcuts that work everywhere except in a text field or a dialog. Panes override only escape, /, p and ctrl+z. */
+/** Shortcuts that work everywhere except in a text field or a dialog. Panes override only escape, / and p. */
 export const globalBindings: readonly AppBinding[] = [
   copyBinding,
   {
@@ -228,7 +228,7 @@ export const globalBindings: readonly AppBinding[] = [
   {
     keys: ['ctrl+z'],
     action: 'app.suspend',
-    description: 'suspend and return to the shell, except in Objects and the pod tail; fg resumes',
+    description: 'suspend and return to the shell; fg resumes',
     run: () => [{ to: 'ui', event: { type: 'suspend' } }],
   },
   {

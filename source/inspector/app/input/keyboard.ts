@@ -211,7 +211,7 @@ export function handleKey(state: AppState, press: KeyPress): readonly AppEvent[]
 function routeKey(state: AppState, typedPress: KeyPress): readonly AppEvent[] {
   const press = isTyping(state) ? typedPress : latinPress(typedPress);
   if (freeKeys.includes(press.name)) {
-    return runShortcut(state, isPaneCovered(state) ? globalBindings : listPaneShortcuts(state), press) ?? [];
+    return runShortcut(state, globalBindings, press) ?? [];
   }
   if (isTooSmall(state.ui)) {
     return press.name === 'q' ? quit(state) : [];

@@ -35,8 +35,8 @@ const searchActions = ['value.next-hit', 'value.previous-hit'];
 /** `m` adds a marker as in the logs of k9s. Elsewhere it reads more, which Watch does by scrolling. */
 const logActions = ['watch.marker', 'tail.marker'];
 
-/** ctrl+z shows the problems as in k9s. `p` has no pane to open in the tail. */
-const ownKeys: Readonly<Record<string, readonly string[]>> = { objects: ['ctrl+z'], tail: ['ctrl+z', 'p'] };
+/** `p` has no pane to open in the tail. */
+const ownKeys: Readonly<Record<string, readonly string[]>> = { tail: ['p'] };
 
 function listMeanings(action: string): readonly (string | undefined)[] {
   const listed = Object.keys(synonyms).filter((name) => synonyms[name]?.includes(action));

@@ -63,19 +63,17 @@ test('p opens the tail from every other pane, 3 opens Watch, and tab skips an em
     assert.match(screen.frame, /╭ Watch ─ everything/u);
   }));
 
-test('P and ctrl+z show only the problems, and the border counts what is shown', () =>
+test('P shows only the problems, and the border counts what is shown', () =>
   withTail(async (screen) => {
-    for (const key of ['P', 'ctrl+z']) {
-      await screen.press(key);
-      assert.match(screen.frame, /unhealthy only.*CrashLoopBackOff.* 1 of 3 workloads: 1 in trouble ─/su);
-      assert.doesNotMatch(screen.frame, /monitoring|bank/u);
-      await screen.press('escape');
-    }
+    assert.match(screen.frame, / P problems /u);
+    await screen.press('P');
+    assert.match(screen.frame, /unhealthy only.*CrashLoopBackOff.* 1 of 3 workloads: 1 in trouble ─/su);
+    assert.doesNotMatch(screen.frame, /monitoring|bank/u);
+    await screen.press('escape');
     await screen.press('/', ...'grafana', '\r');
     assert.match(screen.frame, / 1 of 3 workloads: 1 ready ─/u);
     await screen.press('P');
     assert.match(screen.frame, /The filter \/grafana hides \d unhealthy pods?/u);
-    assert.equal(screen.inspector.runtime.getState().ui.suspensions, 0);
   }));
 
 test('s sorts the pods of all workloads by their restarts, also the healthy pods', () =>
