@@ -1,8 +1,8 @@
 /** Users and roles, and what they allow. */
 
-import { Permission_Type } from '../../../proto/generated/authpb.js';
+import type { Permission_Type } from '../../../proto/generated/authpb.js';
 import type { Grant } from '../../etcd/client/errors.js';
-import { describeSpan, joinGrants, spanOf } from '../../etcd/client/granted-keys.js';
+import { describeSpan, joinGrants, permissionType, spanOf } from '../../etcd/client/granted-keys.js';
 
 export interface User {
   readonly name: string;
@@ -18,9 +18,9 @@ export interface Role {
 export const rootName = 'root';
 
 export const permissionTypes: ReadonlyMap<string, Permission_Type> = new Map([
-  ['read', Permission_Type.READ],
-  ['write', Permission_Type.WRITE],
-  ['readwrite', Permission_Type.READWRITE],
+  ['read', permissionType.READ],
+  ['write', permissionType.WRITE],
+  ['readwrite', permissionType.READWRITE],
 ]);
 
 export function namePermission({ mayRead, mayWrite }: Grant): string {

@@ -1,6 +1,6 @@
 /** The keys that a user's grants cover together. etcd joins the ranges of all roles, for reading and writing apart. */
 
-import { type Permission, Permission_Type } from '../../../proto/generated/authpb.js';
+import type { Permission, Permission_Type } from '../../../proto/generated/authpb.js';
 import {
   type ByteString,
   endOfKeys,
@@ -30,14 +30,17 @@ export function spanOf({ key, rangeEnd }: Pick<Grant, 'key' | 'rangeEnd'>): KeyS
   return { from: from === '\0' ? '' : from, to: end === '\0' ? endOfKeys : end };
 }
 
+/** The generated constants would load protobufjs before the inspector's first frame. The type checks this copy. */
+export const permissionType: typeof Permission_Type = { READ: 0, WRITE: 1, READWRITE: 2 };
+
 export function toGrant({ permType, key, rangeEnd }: Permission): Grant {
   const { from, to } = spanOf({ key, rangeEnd });
   return {
     key,
     rangeEnd,
     prefix: to === prefixEnd(from) ? toBytes(from) : undefined,
-    mayRead: permType !== Permission_Type.WRITE,
-    mayWrite: permType !== Permission_Type.READ,
+    mayRead: permType !== permissionType.WRITE,
+    mayWrite: permType !== permissionType.READ,
   };
 }
 

@@ -5,7 +5,6 @@ import { findNearestWord } from '../../../../../base/text/nearest-word.js';
 import { parseKeyOrLiteral } from '../../../../../base/text/parse-key-text.js';
 import { safeText } from '../../../../../base/text/safe-text.js';
 import { parseMoment } from '../../../../../keyspace/history/parse-moment.js';
-import { parseTerms } from '../../../../../keyspace/watch/filter-terms.js';
 import type { ObjectKind } from '../../../../../kubernetes/objects/kind.js';
 import { topDimensions } from '../../../../watch/top.js';
 import { type AppEvent, type AppState, createNotice } from '../../../reduce.js';
@@ -116,7 +115,7 @@ function showLog(
   );
   const ofNamespaces = namespaces.length === 0 ? '' : `ns:${namespaces.join(',')}`;
   const filter = joinFilter([...terms, ofNamespaces, ...ofFlags, typed.flags.get('filter') ?? ''], typed);
-  const { problem } = parseTerms(filter);
+  const problem = state.watch.parseTerms?.(filter).problem;
   if (problem !== undefined) {
     throw new ArgumentError(`Invalid filter: ${problem}.`);
   }
