@@ -31,7 +31,8 @@ for (const size of sizes) {
       await screen.advance(3_000);
       silence(client, 'm3');
       await screen.advance(3_000);
-      await screen.press('escape');
+      // Escape dismisses the notice about m3, and also leaves the pane.
+      await screen.press('escape', '4');
       assertGolden(screen, `members-troubled-${name}`);
     });
   });
