@@ -73,7 +73,7 @@ export async function countPods(
 ): Promise<Census<UnhealthyPod>> {
   const isSuperseded = await findSuperseded(reading.items);
   const groups = new Map<string, PodGroup>();
-  let [unhealthy, superseded] = [0, 0];
+  let [unhealthy, superseded, starting] = [0, 0, 0];
   await visitInTurns(reading.items, (pod) => {
     if (isSuperseded(pod)) {
       superseded += 1;
@@ -84,11 +84,13 @@ export async function countPods(
       group.worst = compareWorstFirst(pod, group.worst) < 0 ? pod : group.worst;
       group.pods += 1;
       groups.set(id, group);
+    } else if (pod.fromMs !== undefined && pod.status !== 'Terminating') {
+      starting += 1;
     }
   });
   const ranking = new Ranking<PodGroup>(worstMax, (one, other) => compareWorstFirst(one.worst, other.worst));
   await visitInTurns(groups.values(), (group) => ranking.add(group));
-  return { ...createCensus(reading, ranking.items.map(describeGroup)), unhealthy, superseded };
+  return { ...createCensus(reading, ranking.items.map(describeGroup)), unhealthy, superseded, starting };
 }
 
 /** Counts as the READY column of kubectl does, so a rollout can lower the count. */

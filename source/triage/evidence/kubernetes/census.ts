@@ -8,6 +8,8 @@ export interface Census<Item> {
   readonly unhealthy: number;
   /** Pods that failed, and whose work others have taken over. They count as neither healthy nor unhealthy. */
   readonly superseded?: number;
+  /** Pods that are not ready, but still have time to start. They count as neither, too. */
+  readonly starting?: number;
   /** The first few unhealthy objects, worst first. */
   readonly worst: readonly Item[];
   /** The reason why not all were read. */

@@ -183,7 +183,9 @@ test('a zone of unhealthy pods is counted in slices, and the rules get a few gro
       podTally.items.map(({ all }) => all.pods),
       [copies],
     );
-    assert.equal((await countPods(pods, nowMs + 2 * minuteMs)).unhealthy, total);
+    assert.equal((await countPods(pods, nowMs)).starting, total);
+    const { unhealthy, starting } = await countPods(pods, nowMs + 2 * minuteMs);
+    assert.deepEqual([unhealthy, starting], [total, 0]);
   });
   assert.ok(most > 0 && most <= 5_000, `${most} pods`);
 });

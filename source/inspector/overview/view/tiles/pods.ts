@@ -206,7 +206,7 @@ function summarizeCensus(kind: string, census: Census<unknown> | undefined): Req
   if (census === undefined) {
     return { severity: 'unknown', text: 'counting' };
   }
-  const { total, read, unhealthy, superseded = 0, problem } = census;
+  const { total, read, unhealthy, superseded = 0, starting = 0, problem } = census;
   const good = kind === 'workloads' ? 'ready' : 'healthy';
   const past = superseded === 0 ? '' : `, ${formatNumber(superseded)} failed earlier`;
   const isWhole = read >= total && problem === undefined;
@@ -219,14 +219,10 @@ function summarizeCensus(kind: string, census: Census<unknown> | undefined): Req
   if (!isWhole) {
     return {
       severity: 'unknown',
-      text: read === 0 ? unread : `${formatNumber(read - superseded)} ${good}${past}, ${unread}`,
+      text: read === 0 ? unread : `${formatNumber(read - superseded - starting)} ${good}${past}, ${unread}`,
     };
   }
-  return {
-    severity: 'ok',
-    text:
-      total === 0
-        ? `no ${kind}`
-        : `${formatNumber(total - superseded)} of ${formatNumber(total)} ${good}${past}`,
-  };
+  const fresh = starting === 0 ? '' : `, ${formatNumber(starting)} starting`;
+  const text = `${formatNumber(total - superseded - starting)} of ${formatNumber(total)} ${good}${fresh}${past}`;
+  return { severity: 'ok', text: total === 0 ? `no ${kind}` : text };
 }
