@@ -51,6 +51,7 @@ import { followVisibleValues } from './visible-values.js';
 import {
   enterSearch,
   reduceWideSearch,
+  repeatSearch,
   resumeWideSearch,
   searchLoadedKeys,
   switchSearch,
@@ -150,13 +151,14 @@ function enterRow(state: KeysState, row: TreeRow | undefined): KeysStep {
 }
 
 /** Watches the directory of a row; for a key, the directory that contains it. */
-function watchRow(state: KeysState, row: TreeRow | undefined): KeysStep {
-  const path = row?.kind === 'child' ? (row.child.directory?.path ?? row.parent.path) : row?.parent.path;
+function watchRow(state: KeysState): KeysStep {
+  const place = findSelectedPlace(state);
+  const path = place.isDirectory ? place.path : parentOf(place, state.tree.separator);
   return step(
     state,
     [],
     [
-      { type: 'watch-prefix', prefix: toBytes(path ?? '') },
+      { type: 'watch-prefix', prefix: toBytes(path) },
       { type: 'focus', pane: 'watch' },
     ],
   );
@@ -374,6 +376,8 @@ function reduceSearch(state: KeysState, event: KeysEvent): KeysStep | undefined 
     case 'row-entered':
     case 'row-opened':
       return goToMatch(state, search);
+    case 'row-closed':
+      return step(state);
     case 'search-entered':
       return enterSearch(state, search);
     case 'search-found':
@@ -409,6 +413,16 @@ function showMoment(state: KeysState, { moment }: EventOf<'moment-chosen'>): Key
 /** Reads the tree again after a write from here if the user may not watch. Otherwise the feed reports it. */
 function reloadAfterWrite(state: KeysState): KeysStep {
   return state.feed.kind === 'refused' && state.moment === undefined ? reloadTree(state) : step(state);
+}
+
+/** The feed only updates the matches that are listed, so a search of names would miss a key that was just restored. */
+function searchAfterWrite(before: KeysStep): KeysStep {
+  const { search } = before.state;
+  if (search === undefined || search.isInValues || search.wide !== undefined || search.matchCount > 0) {
+    return before;
+  }
+  const { state, effects } = repeatSearch(before.state);
+  return step(state, [...before.effects, stopSearch, ...effects], before.intents);
 }
 
 /** Asks the server for the new row, because the feed may not have reported it yet. */
@@ -538,7 +552,7 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
     case 'reload-wanted':
       return reloadTree(state);
     case 'write-ended':
-      return reloadAfterWrite(state);
+      return searchAfterWrite(reloadAfterWrite(state));
     case 'keys-placed':
       return goToPlacedKeys(state, event);
     case 'separator-chosen':
@@ -611,7 +625,7 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
     case 'row-entered':
       return enterRow(state, cursorRow(state));
     case 'watch-wanted':
-      return watchRow(state, selectedRow(state));
+      return watchRow(state);
     case 'count-wanted':
       return countRow(state, cursorRow(state));
     case 'restore-wanted':

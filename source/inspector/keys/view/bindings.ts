@@ -146,7 +146,7 @@ export const keysBindings: readonly KeysBinding[] = [
     action: 'keys.count',
     isOnRow: true,
     description: 'count the keys in the directory; the server visits every key to count them',
-    disabled: explainNoDirectory,
+    disabled: (state) => explainNoTree(state) ?? explainNoDirectory(state),
     run: () => [{ type: 'count-wanted' }],
   },
   {

@@ -185,6 +185,9 @@ function listAdvice({
   if (wide?.phase.kind === 'done' && wide.search.prefix !== '') {
     return [`Only ${bytesText(wide.search.prefix)} was searched. ${widen}`];
   }
+  if (isInValues && isDone && matchCount > 0) {
+    return ['The search is case-sensitive.'];
+  }
   const hasNoName = isDone && matchCount === 0 && text !== '' && !isInValues;
   return hasNoName ? [`Press ${isTyping ? 'tab' : 'V'} to search values.`] : [];
 }

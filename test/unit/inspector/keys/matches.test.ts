@@ -51,6 +51,27 @@ describe('a search of names', () => {
       await see(screen, /\/config\/old\/a +first.*1 match · searched all 8 keys/su, /old-keep|similar/u);
     }));
 
+  test('watches the directory of the selected match, and not of the cursor in the tree', async () => {
+    for (const text of ['/routes/', 'routes/2']) {
+      await open(async (screen) => {
+        await screen.type(`/${text}\r`);
+        await see(screen, /❯\/routes\//u);
+        await screen.press('w');
+        await see(screen, /╭ Watch ─ \/routes\/ /u);
+      });
+    }
+  });
+
+  test('finds a key that a change from here has brought back', () =>
+    open(async (screen, client) => {
+      await screen.type('/flags/zzz\r');
+      await see(screen, /0 matches/u);
+      client.write('/flags/zzz', 'on', screen.clock.nowMs());
+      const result = { outcome: 'done', steps: [], message: '', auditPath: '' } as const;
+      screen.inspector.runtime.dispatch({ to: 'keys', event: { type: 'write-ended', result } });
+      await see(screen, /❯\/flags\/zzz .*1 match/su);
+    }));
+
   test('counts directories apart from the keys', () =>
     open(async (screen) => {
       await screen.type('//config/');
