@@ -92,7 +92,7 @@ describe('a pod that is ready after a crash', () => {
         /^· kube-system .*4\/4 ready\n +etcd-m1 .*exit 137/mu,
       );
     }
-    assert.match(await draw(recording), /etcd-m1 +Running +1 +62s ago/u);
+    assert.match(await draw(recording), /etcd-m1 +Running +1 +\w+ +m1 +62s ago +exit 137/u);
   });
 
   test('still fails between two crashes of a loop, until its run has outlasted them', async () => {
