@@ -1,6 +1,6 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { KubeMap } from '../../kubernetes/codec/tree.js';
-import { createRowTest } from '../../kubernetes/objects/list-filter.js';
+import { createRowTest, includesOutsideAges } from '../../kubernetes/objects/list-filter.js';
 import { readLabels } from '../../kubernetes/objects/selectors.js';
 import type { Cell } from '../../kubernetes/objects/tables/table.js';
 import type { RowFilter } from './query.js';
@@ -42,7 +42,7 @@ function textOf(row: ObjectRow): string {
 }
 
 export function createFilter({ filter, onlyUnhealthy }: RowFilter): (row: ObjectRow) => boolean {
-  const matches = createRowTest(filter, true);
+  const matches = createRowTest(filter, true, includesOutsideAges);
   return (row) =>
     row.isUndecided !== true &&
     (!onlyUnhealthy || !row.isHealthy) &&

@@ -91,17 +91,37 @@ export function isOnNode(word: string, node: string): boolean {
 export const listNodeTerms = (filter: string): readonly string[] =>
   splitFilter(filter).filter((typed) => typed.replace(/^[!-]/u, '').split('|').every(isNodeWord));
 
+/** Returns a sentence for a filter with `node=n1`, which selects a label. Empty for other filters. */
+export function suggestNodeTerm(filter: string): string {
+  const name = /(?:^|[\s,])(?:node|(?:spec\.)?nodeName)==?([\w.-]+)/iu.exec(filter)?.[1];
+  return name === undefined ? '' : `To filter by node, type ${nodePrefix}${name}.`;
+}
+
+const ages = /(?<=[ (])\d+[smhdy](?:\d+[smhd])?(?![^ ),])/gu;
+
+/** An age matches only as a whole, because `m2` would find `3m27s` and the list would change with the clock. */
+export function includesOutsideAges(text: string, word: string): boolean {
+  if (!text.includes(word)) {
+    return false;
+  }
+  return /[^\dsmhdy]/u.test(word) || text.replace(ages, (age) => (age === word ? age : '')).includes(word);
+}
+
 /** Tests a row by its text in lower case, and by its labels and its node if they are known. */
 export type RowTest = (text: string, labels?: KubeMap, node?: string) => boolean;
 
 /** An invalid filter matches no row; `explainNoMatch` says why. */
-export function createRowTest(filter: string, hasLabels: boolean): RowTest {
+export function createRowTest(
+  filter: string,
+  hasLabels: boolean,
+  includes = (text: string, word: string): boolean => text.includes(word),
+): RowTest {
   const { terms } = parseListFilter(filter, hasLabels);
   return (text, labels, node = '') =>
     terms?.every((term) => {
       const isLabelled = labels !== undefined && term.labels?.(labels) === true;
       return (
-        (isLabelled || term.words.some((word) => text.includes(word) || isOnNode(word, node))) !==
+        (isLabelled || term.words.some((word) => includes(text, word) || isOnNode(word, node))) !==
         term.isNegated
       );
     }) === true;

@@ -1,6 +1,6 @@
 import { filterInSteps, finishSteps, type Steps } from '../../base/steps.js';
 import { rowText } from '../../base/text/rows.js';
-import { createRowTest } from '../objects/list-filter.js';
+import { createRowTest, includesOutsideAges } from '../objects/list-filter.js';
 import type { PodSort } from './pod-order.js';
 import { createCells, joinCellWords } from './pod-rows.js';
 import { type PodView, tallyPods } from './pod-view.js';
@@ -52,7 +52,7 @@ export function* filterViews(
   if (filter === '' && !onlyUnhealthy) {
     return views;
   }
-  const matches = createRowTest(filter, true);
+  const matches = createRowTest(filter, true, includesOutsideAges);
   const found: WorkloadView[] = [];
   for (const view of views) {
     const candidates = onlyUnhealthy

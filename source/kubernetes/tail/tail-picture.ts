@@ -6,7 +6,7 @@ import type { Span } from '../../base/text/row.js';
 import { span } from '../../base/text/rows.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { describeHistoryGap } from '../objects/history-gap.js';
-import { explainNoMatch } from '../objects/list-filter.js';
+import { explainNoMatch, suggestNodeTerm } from '../objects/list-filter.js';
 import { filterViews, type TailArrangement } from './filter-views.js';
 import type { DatedGap, TailFollower, TailStream } from './follow.js';
 import { recentMs } from './pod-trouble.js';
@@ -202,12 +202,9 @@ export class TailPicture {
   ): Steps<string> {
     const candidates = yield* filterViews(all, { onlyUnhealthy }, this);
     if (candidates.length > 0) {
-      return explainNoMatch(
-        filter,
-        yield* countPods(candidates),
-        onlyUnhealthy ? 'unhealthy pod' : 'pod',
-        true,
-      );
+      const noun = onlyUnhealthy ? 'unhealthy pod' : 'pod';
+      const reason = explainNoMatch(filter, yield* countPods(candidates), noun, true);
+      return `${reason} ${suggestNodeTerm(filter)}`.trimEnd();
     }
     if (this.gaps.length > 0) {
       return 'Nothing matches among what was read.';

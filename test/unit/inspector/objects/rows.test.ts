@@ -8,7 +8,7 @@ import {
 import { chooseColumns, growWidths, headingWidths } from '../../../../source/inspector/objects/columns.js';
 import { createRowReader } from '../../../../source/inspector/objects/effects/row-reader.js';
 import type { ObjectsQuery } from '../../../../source/inspector/objects/query.js';
-import type { ObjectRow } from '../../../../source/inspector/objects/row.js';
+import { createFilter, type ObjectRow } from '../../../../source/inspector/objects/row.js';
 import { applyRowChanges, judgeAgain } from '../../../../source/inspector/objects/rows.js';
 import { KindCatalog } from '../../../../source/kubernetes/objects/catalog.js';
 import { tableOf } from '../../../../source/kubernetes/objects/tables/table.js';
@@ -180,4 +180,10 @@ describe('columns of a table', () => {
     } while (skipped !== 0);
     assert.deepEqual([...seen].toSorted(), filledNames.toSorted());
   });
+});
+
+test('a filter does not match inside an age', () => {
+  const cells = ['3 (2m21s ago)', '3m27s'];
+  const aged = rows.map((row, at) => ({ ...row, cells: [...cells, at === 0 ? 'm2' : 'm1'] }));
+  assert.deepEqual(aged.filter(createFilter({ filter: 'm2', onlyUnhealthy: false })), aged.slice(0, 1));
 });

@@ -25,14 +25,14 @@ import { FakeObjects, follow } from './fake-objects.js';
 const nowMs = Date.UTC(2026, 10, 21, 10);
 const [recently, earlier, longAgo] = [nowMs - 38_000, nowMs - 300_000, nowMs - 86_400_000];
 
-async function draw(objects: readonly StoredValue[], columns = 120, rows = 30): Promise<string> {
+async function draw(objects: readonly StoredValue[], columns = 120, rows = 30, filter = ''): Promise<string> {
   const picture = new TailPicture(
     await follow(new FakeObjects(objects, nowMs)),
     new TailSelection([{ kind: 'Pod' }]),
     nowMs,
   );
   return picture
-    .layOut({ columns, rows: rows + 1 })
+    .layOut({ columns, rows: rows + 1 }, { filter })
     .lines.slice(0, rows)
     .map(({ row }) => rowText(row))
     .join('\n');
@@ -520,4 +520,12 @@ describe('the rows of a master', () => {
     assert.equal(columns.length, 4);
     assert.equal(new Set(columns).size, 1, lines.join('\n'));
   });
+});
+
+test('a filter does not match inside an age, and node=NAME points to node:NAME', async () => {
+  const pods = [replica(name, earlier, crashingStatus(nowMs - 207_000))];
+  assert.match(await draw(pods), /3m27s .*3m22s ago/u);
+  assert.match(await draw(pods, 120, 30, 'm2'), /hides 1 pod: nothing matches\.$/u);
+  assert.match(await draw(pods, 120, 30, '!m2 3m27s 137'), /web-a1-x/u);
+  assert.match(await draw(pods, 120, 30, 'node=node-1'), /type node:node-1\.$/u);
 });
