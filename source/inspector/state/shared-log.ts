@@ -9,6 +9,8 @@ export interface SharedLog {
   readonly log: WatchLogView | undefined;
   readonly routines: RoutineIndex | undefined;
   readonly prefix: ByteString;
+  /** The keys that the user may watch, if these are not all keys below the prefix. */
+  readonly only?: string | undefined;
   /** Why no changes arrive, as a sentence. */
   readonly problem: string | undefined;
   readonly markers: readonly LogPosition[];

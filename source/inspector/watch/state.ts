@@ -221,6 +221,7 @@ export const initialWatch: WatchState = {
 
 export const shareLog = ({ log, routines, prefix, stream, markers, filter }: WatchState): SharedLog => ({
   ...{ log, routines, prefix, markers },
+  only: stream.only,
   problem: 'reason' in stream ? stream.reason : undefined,
   cleared: filter.cleared,
 });

@@ -22,8 +22,13 @@ import type { TailState } from '../state.js';
 
 const hintRow = (key: string, text: string): Row => [span(key, 'accent'), span(` ${text}`, 'dim')];
 
+/** False while Watch follows only some keys. The tail then cannot tell that nothing has changed, or since when. */
+const seesAllChanges = ({ shared }: TailState): boolean => shared.prefix === '' && shared.only === undefined;
+
 function listEntries(state: TailState, { entries }: LogExcerpt): readonly (LogEntry | Marker)[] {
-  const kept = entries.filter((entry) => !isCleared(entry, state.shared.cleared));
+  const kept = entries.filter(
+    (entry) => !isCleared(entry, state.shared.cleared) && (entry.kind !== 'edge' || seesAllChanges(state)),
+  );
   return insertMarkers<LogEntry | Marker>(kept, placeMarkers(state.shared, kept), (marker) => marker);
 }
 
@@ -41,6 +46,9 @@ export function explainNoChanges(state: TailState): Span {
   }
   if (shared.problem !== undefined) {
     return span(`unknown: ${safeText(shared.problem)}`, 'warning');
+  }
+  if (!seesAllChanges(state)) {
+    return span('unknown, because only some keys are watched', 'dim');
   }
   if (oldest === undefined || changes?.isSearching) {
     return span('searching…', 'dim');
@@ -62,7 +70,8 @@ export function drawChanges(state: TailState, rows: number): readonly PaneLine[]
   const { selected, others } = state.changes;
   const heading = (name: string, { scope, oldest }: LogExcerpt, hints: readonly Row[]): Row => {
     const cleared = span(state.shared.cleared ? 'cleared' : '', 'accent');
-    const reach = cleared.text === '' ? span(describeReach(oldest), 'dim') : cleared;
+    const since = span(seesAllChanges(state) ? describeReach(oldest) : '', 'dim');
+    const reach = cleared.text === '' ? since : cleared;
     return headingRow(name, [span(nameScope(scope)), reach, span('newest last', 'dim')], columns, hints);
   };
   const limit = span(`▲ Only keys below ${keyText(toBytes(state.shared.prefix))} are watched.  `, 'warning');

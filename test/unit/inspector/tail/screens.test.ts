@@ -102,6 +102,22 @@ describe('the view by workload', () => {
     });
   });
 
+  test('does not claim that nothing has changed while Watch follows other keys', async () => {
+    const client = new FakeClient({ ...demoCluster, keys: {} }).up();
+    await withScreen({ client }, async (screen) => {
+      await screen.press(':', ...'watch /locks/', '\r');
+      await see(screen, /Watch ─ \/locks\//u);
+      const { key, value } = replica('web-7d9f-new', startMs, readyStatus(startMs));
+      client.write(key, value, screen.clock.nowMs());
+      await screen.press('p');
+      await see(screen, /Only keys below \/locks\/ are watched.*unknown, because/su);
+      await screen.advance(2_000);
+      assert.doesNotMatch(screen.frame, /none|since|history begins/u);
+      await screen.press('W');
+      await see(screen, /^(?!.*unknown, because).*Changes ─/su);
+    });
+  });
+
   test('shows that the message of a cause is cut, if it gets no further line', async () => {
     const message =
       'Container image "registry.example/shop/storefront:1.1" is not present with pull policy of Never';
