@@ -35,7 +35,7 @@ export function* createCells(
   const [first] = pods;
   const cause = trouble ?? first?.wait;
   const brief = safeText(cause?.brief ?? cause?.cause ?? '');
-  const message = safeText(cause?.detail ?? '');
+  const message = dropRepeatedCause(safeText(cause?.detail ?? ''), brief);
   if (first === undefined) {
     const kind = [span(podIndent + safeText(view.workload?.kind ?? ''))];
     const tone = trouble?.severity === 'past' ? undefined : trouble?.severity;
@@ -65,6 +65,12 @@ export function* createCells(
     message,
     times: isNew && words.length === 0 ? listTimes(first.facts) : [],
   };
+}
+
+/** The kubelet's message about a probe begins with the cause: `Readiness probe failed: timeout`. */
+function dropRepeatedCause(message: string, cause: string): string {
+  const [start = '', probe] = /^(\w+ probe \w+):\s*/u.exec(message) ?? [];
+  return probe !== undefined && cause.startsWith(probe.toLowerCase()) ? message.slice(start.length) : message;
 }
 
 function describeTurn(pod: PodView): string {

@@ -78,6 +78,8 @@ export interface Entry {
   readonly goneKey?: string | undefined;
   readonly cells: Cells;
   readonly isTrouble: boolean;
+  /** True if it gets a row before healthy workloads and before the further lines of any message. */
+  readonly isUrgent: boolean;
   readonly logLine: string | undefined;
 }
 
@@ -92,8 +94,10 @@ interface Detail {
 
 /** The lines of one workload. `wanted` has the most important details first, and the first `shown` get room. */
 interface Block {
-  readonly head: readonly TailLine[];
+  head: readonly TailLine[];
   readonly wanted: readonly Detail[];
+  /** The number of details at the start of `wanted` that are urgent entries. */
+  readonly urgent: number;
   readonly isActive: boolean;
   shown: number;
 }
@@ -128,7 +132,7 @@ export function* layOutWorkloads(
     const entries = listsAll || !isQuiet(view) ? yield* listEntries(view, rows, moment, listsAll) : [];
     listed.push({ view, entries });
     yield* visitInSteps(entries, (entry) => cells.push(entry.cells));
-    stackedRows += isActive(view) ? (needsSum(view) ? 4 : 3) + (entries[0]?.logLine ? 1 : 0) : 0;
+    stackedRows += isActive(view) ? countStackedRows(view, entries) : 0;
     yield;
   }
   const columns = yield* plan(views, cells, room.columns, stackedRows <= rows);
@@ -136,15 +140,34 @@ export function* layOutWorkloads(
   for (const { view, entries } of listed) {
     const wanted = listDetails(view, entries, columns);
     const shown = Math.min(countSureDetails(view, entries), wanted.length);
-    blocks.push({ head: drawHead(view, columns, moment.nowMs), wanted, isActive: isActive(view), shown });
+    const head = drawHead(view, columns, moment.nowMs);
+    blocks.push({ head, wanted, urgent: countUrgent(entries), isActive: isActive(view), shown });
     yield;
   }
   const active = yield* filterInSteps(blocks, (block) => block.isActive);
   const others = (yield* filterInSteps(blocks, (block) => !block.isActive)).slice(0, Math.ceil(rows / 5));
-  const sharing = active.concat(others);
-  const used = (yield* joinBlocks(sharing)).length;
-  shareRows(sharing, shareRows(active, rows - used, activeLinesMin), rows);
+  const spare = shareRows(active, rows - (yield* joinBlocks(active)).length, ({ urgent }) => urgent);
+  const left = shareRows(active, spare - (yield* joinBlocks(others)).length, () => activeLinesMin);
+  shareRows(active.concat(others), left, () => rows);
+  yield* visitInSteps(active, (block) => {
+    if (block.shown < block.urgent) {
+      block.head = markIncomplete(block.head, columns.total);
+    }
+  });
   return { pinned: pinHeader(columns), lines: yield* joinBlocks(blocks) };
+}
+
+const countUrgent = (entries: readonly Entry[]): number => entries.filter(({ isUrgent }) => isUrgent).length;
+
+/** Returns the rows that an active workload needs if each cause is below its pod. */
+const countStackedRows = (view: WorkloadView, entries: readonly Entry[]): number =>
+  (needsSum(view) ? 2 : 1) + 2 * Math.max(1, countUrgent(entries)) + (entries[0]?.logLine ? 1 : 0);
+
+function markIncomplete(head: readonly TailLine[], total: number): readonly TailLine[] {
+  const note = span(' · not all shown', 'warning');
+  return head.map((line, at) =>
+    at === head.length - 1 ? { ...line, row: [...cutRow(line.row, total - rowWidth([note])), note] } : line,
+  );
 }
 
 const recoveredLinesMax = 3;
@@ -193,11 +216,11 @@ export const pinHeader = (columns: Columns): readonly TailLine[] => [
 ];
 
 /** Gives details to the blocks in turn, up to `most` each. Returns the rows that are left. */
-function shareRows(blocks: readonly Block[], rows: number, most: number): number {
+function shareRows(blocks: readonly Block[], rows: number, most: (block: Block) => number): number {
   let left = rows;
   let open = blocks;
-  for (let level = 0; left > 0 && level < most && open.length > 0; level += 1) {
-    for (const block of open.filter(({ shown }) => shown === level)) {
+  for (let level = 0; left > 0 && open.length > 0; level += 1) {
+    for (const block of open.filter((each) => each.shown === level && level < most(each))) {
       const count = block.wanted[level]?.lines.length;
       if (count !== undefined && count <= left) {
         block.shown += 1;
@@ -289,6 +312,8 @@ export function* createEntry(
   const [only] = pods.length === 1 ? pods : [];
   const [logged] =
     logLines.size === 0 ? [] : yield* filterInSteps(pods, ({ facts }) => logLines.has(identifyPod(facts)));
+  // Replicas wait in every rollout, but no other line stands for a pod without a workload.
+  const isAwaited = view.workload === undefined && only?.wait !== undefined;
   return {
     // The cursor stays on a pod whose status changes.
     key: `${view.id} ${only ? identifyPod(only.facts) : id}`,
@@ -296,6 +321,7 @@ export function* createEntry(
     goneKey: pods[0]?.stage === 'gone' ? pods[0].facts.key : undefined,
     cells: yield* createCells(view, pods, trouble, nowMs),
     isTrouble: trouble !== undefined,
+    isUrgent: trouble === undefined ? isAwaited : trouble.severity !== 'past',
     logLine: logged && logLines.get(identifyPod(logged.facts)),
   };
 }
@@ -336,7 +362,15 @@ function* listEntries(
 
 const messageLinesMax = 3;
 
-/** The messages of troubles come before the other pods. The message of a usual wait gets no line. */
+/** Urgent entries come first, then the messages of troubles, and then the other pods. */
+function rankDetail({ isUrgent, isTrouble }: Entry, depth: number): number {
+  if (isUrgent && depth === 0) {
+    return -1;
+  }
+  return isTrouble ? depth : 10;
+}
+
+/** The message of a usual wait gets no line. */
 function listDetails(view: WorkloadView, entries: readonly Entry[], columns: Columns): readonly Detail[] {
   return entries
     .flatMap((entry, index) => {
@@ -349,7 +383,7 @@ function listDetails(view: WorkloadView, entries: readonly Entry[], columns: Col
       return [{ lines, crowded }, ...continued].map((detail, depth) => ({
         ...detail,
         order: index * 10 + depth,
-        priority: entry.isTrouble ? depth : 10,
+        priority: rankDetail(entry, depth),
       }));
     })
     .sort((one, other) => one.priority - other.priority);

@@ -75,7 +75,7 @@ describe('the cause of a pod', () => {
         podEvent(name, 'Killing', liveness, recently + 3_000),
         podEvent(name, 'Unhealthy', 'Liveness probe failed: timeout', recently + 3_000),
       ],
-      /^✖ .* liveness probe failed\s+Liveness probe failed: timeout/su,
+      /^✖ .* liveness probe failed\s+timeout/su,
     ],
     [
       'probably the probe that killed an earlier run, since the kubelet throttles its events',
@@ -291,7 +291,7 @@ describe('a rollout', () => {
     assert.match(text, /^✖ shop\/web .*^✖ shop\/app0/msu);
     assert.match(
       text,
-      /125\/500 new ready.*(?:\n.* ago)?\n +500 pods: 125 ready · 250 not ready · 125 starting\n +125 pods +CrashLoopBackOff .* exit 137/u,
+      /125\/500 new ready.*(?:\n.* ago)?\n +500 pods: 125 ready · 250 not ready · 125 starting · not all shown\n +125 pods +CrashLoopBackOff .* exit 137/u,
     );
   });
 });
@@ -528,4 +528,30 @@ test('a filter does not match inside an age, and node=NAME points to node:NAME',
   assert.match(await draw(pods, 120, 30, 'm2'), /hides 1 pod: nothing matches\.$/u);
   assert.match(await draw(pods, 120, 30, '!m2 3m27s 137'), /web-a1-x/u);
   assert.match(await draw(pods, 120, 30, 'node=node-1'), /type node:node-1\.$/u);
+});
+
+describe('pods in trouble on a small screen', () => {
+  const message = `0/2 nodes are available: ${'1 node(s) had an untolerated taint, '.repeat(6)}`;
+  const unscheduled = condition('PodScheduled', 'False', earlier, { reason: 'Unschedulable', message });
+  const spec = { nodeName: 'm2', containers: [{ name: 'app' }] };
+  const createObjects = (startedMs: number): readonly StoredValue[] => [
+    storeObject('Pod', 'big', earlier, {}, { status: { phase: 'Pending', conditions: [unscheduled] } }),
+    storeObject('Pod', 'duo', startedMs, {}, { spec, status: unready(startedMs, startedMs) }),
+    podEvent('duo', 'Unhealthy', 'Readiness probe failed: ', recently),
+    ...['a', 'b', 'c', 'd'].map((owner) => replica(`${owner}-a1-x`, longAgo, readyStatus(longAgo))),
+  ];
+
+  test('come before healthy workloads and before the rest of a message', async () => {
+    for (const startedMs of [recently, earlier]) {
+      for (let rows = 4; rows <= 12; rows += 1) {
+        const text = await draw(createObjects(startedMs), 78, rows);
+        assert.match(text, /^(?=.* big ).* duo .*readiness probe failed/su, text);
+        assert.doesNotMatch(text, /Readiness|not all shown/u);
+      }
+    }
+  });
+
+  test('are not left out silently', async () => {
+    assert.match(await draw(createObjects(earlier), 78, 3), /1 not ready · 1 pending · not all shown/u);
+  });
 });
