@@ -63,7 +63,7 @@ interface Disruption extends Explanation {
 
 export interface PodFacts extends ObjectFacts {
   readonly stage: PodStage;
-  /** The columns STATUS and RESTARTS of `kubectl get pods`. */
+  /** The columns STATUS and RESTARTS of `kubectl get pods`. A pod that its deletion has stopped stays `Terminating`. */
   readonly status: string;
   readonly restarts: number;
   readonly health: PodHealth;
@@ -146,6 +146,9 @@ export function readPod(base: ObjectFacts, pod: KubeMap): PodFacts {
       readContainer(pod, each, 'containers', containers.length > 1 ? 'container' : ''),
     ),
   ];
+  const isStopped =
+    containers.some((each) => isStoppedByDeletion(pod, valueAt(each, 'state', 'terminated'))) &&
+    troubled.every(({ hasRecovered }) => hasRecovered);
   const finalizers = textsAt(pod, 'metadata', 'finalizers');
   // With `...base`, V8 builds each pod field by field, which is slower and takes more memory.
   return {
@@ -158,7 +161,7 @@ export function readPod(base: ObjectFacts, pod: KubeMap): PodFacts {
     labels: base.labels,
     isSelected: base.isSelected,
     stage,
-    status: summary.status,
+    status: isStopped && summary.status === 'Error' ? 'Terminating' : summary.status,
     restarts: summary.restarts,
     health: judgePod(pod, summary),
     sinceMs: readSince(pod, stage) ?? base.createdMs,
@@ -306,6 +309,23 @@ function readStart(containers: readonly KubeTree[]): number | undefined {
   return times.length > 0 && times.length === containers.length ? Math.max(...times) : undefined;
 }
 
+/** The kubelet needs a few seconds to report that the containers of a deleted pod have ended. */
+const reportSeconds = 5;
+
+/** True if a container ended after the deletion of its pod began. Many programs exit with an error on SIGTERM. */
+function isStoppedByDeletion(pod: KubeMap, ended: KubeTree | undefined): boolean {
+  const deadlineMs = isSet(ended) ? timeAt(pod, 'metadata', 'deletionTimestamp') : undefined;
+  if (deadlineMs === undefined || textAt(ended, 'reason') === 'OOMKilled') {
+    return false;
+  }
+  // The kubelet's final deletion has no grace period, and moves the timestamp to the present. A pod that
+  // had failed before its deletion has no grace period either, but the policy Always rules that out.
+  const isAlways = textAt(pod, 'spec', 'restartPolicy') === 'Always';
+  const longest = isAlways ? numberAt(pod, 'spec', 'terminationGracePeriodSeconds') + reportSeconds : 0;
+  const grace = numberAt(pod, 'metadata', 'deletionGracePeriodSeconds') || longest;
+  return (timeAt(ended, 'finishedAt') ?? 0) >= deadlineMs - grace * secondMs;
+}
+
 const usualWaits: ReadonlySet<string> = new Set(['', 'ContainerCreating', 'PodInitializing']);
 
 function readContainer(
@@ -324,7 +344,8 @@ function readContainer(
   // A container that must keep running has also failed if it exits with 0.
   const isRestarted = policy === 'Always' && ['Pending', 'Running'].includes(textAt(pod, 'status', 'phase'));
   // The kubelet kills the sidecars of a pod that has ended.
-  const isStopped = list === 'initContainers' && policy === 'Always' && findEndPhase(pod) !== undefined;
+  const isEndedSidecar = list === 'initContainers' && policy === 'Always' && findEndPhase(pod) !== undefined;
+  const isStopped = isEndedSidecar || isStoppedByDeletion(pod, ended);
   const hasFailed = !isStopped && (numberAt(ended, 'exitCode') !== 0 || (isSet(ended) && isRestarted));
   if (usualWaits.has(reason) && restarts === 0 && !hasFailed) {
     return [];

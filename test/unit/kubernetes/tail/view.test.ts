@@ -555,3 +555,23 @@ describe('pods in trouble on a small screen', () => {
     assert.match(await draw(createObjects(earlier), 78, 3), /1 not ready · 1 pending · not all shown/u);
   });
 });
+
+test('an exit that the deletion of the pod has caused is no crash', async () => {
+  const see = (finishedMs: number, deadlineMs: number, grace: number, reason = 'Error'): Promise<string> => {
+    const terminated = { reason, exitCode: 143, finishedAt: stamp(finishedMs) };
+    const deletion = { deletionTimestamp: stamp(deadlineMs), deletionGracePeriodSeconds: grace };
+    const spec = {
+      restartPolicy: 'Always',
+      terminationGracePeriodSeconds: 30,
+      containers: [{ name: 'app' }],
+    };
+    const status = { phase: 'Failed', containerStatuses: [{ name: 'app', state: { terminated } }] };
+    return draw([storeObject('Pod', name, longAgo, deletion, { spec, status })]);
+  };
+  for (const text of [await see(nowMs - 1_000, nowMs + 28_000, 30), await see(nowMs - 1_000, nowMs, 0)]) {
+    assert.match(text, /web-a1-x +Terminating/u);
+    assert.doesNotMatch(text, /ago/u);
+  }
+  assert.match(await see(recently, nowMs + 28_000, 30), /web-a1-x +Error .*38s ago/u);
+  assert.match(await see(nowMs - 1_000, nowMs + 28_000, 30, 'OOMKilled'), /OOMKilled .*1s ago/u);
+});
