@@ -37,8 +37,10 @@ test('a read-only inspector saves a snapshot from the Backups row, and never rep
     return;
   }
   const { etcd, terminal, backups } = await openInspector(t, 1);
-  await terminal.see('free pages');
+  await terminal.see(/m1 started.*\/a\/y .*free pages/su);
   for (const [key, row] of [
+    ['\x1b[C', /❯.* m1 started/u],
+    ['\x1b[C', /❯.* \/a\/y /u],
     ['\x1b[C', /^│❯[●▲] /mu],
     ['\x1b[C', '❯■·'],
     ['j', '❯■ in use'],
