@@ -393,6 +393,11 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
         await screen.type(`:key ${key}`);
         await screen.press('return');
         await see(new RegExp(`❯.*${key.replace(/^.*\/(?=.)/u, '')}`, 'u'));
+        // The cursor may be there already, after a change. Keys takes no change until it has looked the key up.
+        await eventually(`${key} is looked up`, async () => {
+          await screen.advance(100);
+          return screen.inspector.runtime.getState().keys.lookUps === 0;
+        });
         await screen.press(press);
         for (const answer of answers) {
           await screen.press('ctrl+u');
