@@ -56,7 +56,11 @@ async function master(
   t.after(host.remove);
   const url = etcd.endpoints[own] ?? '';
   await host.write({
-    [manifestPath]: kubeadmManifest([`--listen-client-urls=${url}`, `--advertise-client-urls=${url}`]),
+    [manifestPath]: kubeadmManifest([
+      `--listen-client-urls=${url}`,
+      `--advertise-client-urls=${url}`,
+      `--listen-peer-urls=${etcd.peerUrls[own]}`,
+    ]),
     [`${pki}/ca.crt`]: authority.certificate,
   });
   await host.writePair(`${pki}/server`, server);
@@ -137,6 +141,9 @@ test('this host’s member dies while the inspector runs: it continues with anot
   await etcd.etcdctl('put', '/first', 'x');
   const { host, env } = await master(t, etcd);
   await cp(path.join(etcd.directory, 'm1'), path.join(host.root, 'var/lib/etcd'), { recursive: true });
+  // Triage would report a manifest that is newer than the process, and has other flags.
+  await etcd.terminate();
+  await etcd.restart();
   const terminal = openTerminal([], { env, columns: 120, rows: 40 });
   t.after(() => terminal.kill());
   await terminal.see('/first');

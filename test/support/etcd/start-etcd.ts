@@ -43,6 +43,8 @@ export interface RunningEtcd {
   readonly version: EtcdVersion;
   /** Client URLs by member. */
   readonly endpoints: readonly string[];
+  /** The URLs at which the members listen for their peers. */
+  readonly peerUrls: readonly string[];
   readonly directory: string;
   /** Process ids by member. Undefined for a member that does not run. */
   pids(): readonly (number | undefined)[];
@@ -132,6 +134,7 @@ async function startOnce(options: EtcdOptions, binaries: EtcdBinaries): Promise<
   return {
     version: options.version,
     endpoints: members.map((member) => member.clientUrl),
+    peerUrls: members.map((member) => member.peerUrl),
     directory,
     pids: () => members.map((member) => member.process?.pid),
     kill: (index) => end('SIGKILL', index),
