@@ -79,10 +79,10 @@ for (const version of ['3.4', '3.5', '3.6', '3.7'] as const) {
     );
     // Triage shows the three slowest kinds of request. On a busy machine, the requests of the start would be slower than the puts.
     const lines = (await readFile(log, 'utf8')).split('\n');
-    await writeFile(
-      log,
-      lines.filter((line) => !line.includes('took too long') || line.includes('/app/orders/')).join('\n'),
-    );
+    const isOtherRequest = (line: string) => line.includes('took too long') && !line.includes('/app/orders/');
+    // Requests right after the first election would count as waiting for the start.
+    const kept = lines.filter((line) => !isOtherRequest(line) && !line.includes(' elected leader '));
+    await writeFile(log, kept.join('\n'));
     const { stdout } = await runProgram(['triage', '-w', 'json'], {
       env: { ETCDSCOPE_ROOT: root, HOME: root },
     });

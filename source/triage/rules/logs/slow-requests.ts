@@ -170,11 +170,12 @@ function reportOutageRequests(evidence: ClusterEvidence): readonly Verdict<'slow
     {
       ...reportOk(`${formatCount(count, 'request')} on ${name} waited because of an outage`, name),
       why: 'requests wait while a member has no leader, and while it catches up afterwards',
+      // Raft's lines of etcd 3.4 have whole seconds, so a short time can be negative.
       evidence: times
         .slice(-groupsShown)
         .map(
           ({ fromMs, toMs }) =>
-            `${name} had no leader for ${duration(toMs - fromMs)}, from ${formatAge(Math.max(0, evidence.probedAtMs - fromMs))} ago`,
+            `${name} had no leader for ${duration(Math.max(secondMs, toMs - fromMs))}, from ${formatAge(Math.max(0, evidence.probedAtMs - fromMs))} ago`,
         ),
     },
   ];
