@@ -68,7 +68,7 @@ async function showOverview(terminal: Terminal): Promise<void> {
   for (let bars = 1; bars <= 6; bars += 1) {
     await terminal.see(new RegExp(`│ requests ·*[▁-█]{${bars}}`, 'u'));
   }
-  await terminal.see(/CrashLoopBackOff, .*ready 0\/1→1\/1/su);
+  await terminal.see(/ready 0\/1→1\/1.*CrashLoopBackOff, /su);
 }
 
 /** The second rollout is recorded, because the tail has then seen all of it. */
@@ -177,7 +177,8 @@ async function showGraphs(terminal: Terminal): Promise<void> {
 /** It has its own session, because its graphs take longer than the rollouts of the tour. */
 const overview: Picture = {
   file: 'overview.svg',
-  title: 'The overview of the demo cluster: the verdict, members, space, load, keys, pods and changes',
+  title:
+    'The overview of the demo cluster: the verdict, the last hour, changes, members, space, load, keys and pods',
   prepare: showOverview,
 };
 
@@ -234,7 +235,7 @@ async function runSession(pictures: readonly Picture[]): Promise<void> {
   const terminal = openTerminal(['local', '--demo', '--members', '3'], {
     columns: 120,
     rows: 36,
-    env: { HOME: home, ETCDSCOPE_ROOT: home, ETCDSCOPE_FIRST_PANE: '' },
+    env: { HOME: home, TMPDIR: home, ETCDSCOPE_ROOT: home, ETCDSCOPE_FIRST_PANE: '' },
   });
   try {
     for (const picture of pictures) {
