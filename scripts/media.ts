@@ -168,7 +168,7 @@ async function showGraphs(terminal: Terminal): Promise<void> {
   await awaitBars(terminal, 10);
   await selectMember(terminal, /❯.* leader /u);
   terminal.type('K\r');
-  await terminal.see(/2 of 3 members responding.*became the leader.*stopped responding/su);
+  await terminal.see(/2 of 3 members responding.*stopped responding.*became the leader/su);
   terminal.type('s');
   await terminal.see('3 of 3 members responding');
   await awaitBars(terminal, 46);
