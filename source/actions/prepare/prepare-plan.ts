@@ -24,6 +24,7 @@ import { type CompactFacts, planCompact } from '../plans/compact-plan.js';
 import type { CompactTarget, DatedTarget } from '../plans/compact-target.js';
 import { type ChosenMembers, planDefragment } from '../plans/defragment-plan.js';
 import { type AlarmKind, planDisarm } from '../plans/disarm-plan.js';
+import { addNeededMetrics } from '../plans/effects/derive-checks.js';
 import type { MembershipFacts } from '../plans/membership-plan.js';
 import { findRememberedMembers } from '../plans/new-member-log.js';
 import { findStep, type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
@@ -199,7 +200,12 @@ export async function prepareDisarm(
   alarm: AlarmKind,
   contextName: string,
 ): Promise<PlanResult> {
-  const evidence = await collectHostEvidence(ports);
+  const effect = { kind: 'clears-alarm', alarm, isReclaimed: false } as const;
+  const evidence = await addNeededMetrics(
+    await collectHostEvidence(ports),
+    [effect],
+    new MetricsReader(ports),
+  );
   return planDisarm({ evidence, contextName }, alarm);
 }
 

@@ -80,7 +80,15 @@ export async function replaceCorruptMember(
   await replaceMember(etcd, () => type(replace), comparisonFlag(version));
   await type(disarm);
   if (isFull) {
-    for (const line of find(await triage(endpoints), 'nospace-alarm').commands) {
+    const full = find(await triage(endpoints), 'nospace-alarm');
+    assert.match(full.why, /smallest quota/u);
+    await assert.rejects(type(full.commands.at(-1)), /m1 uses \d+ % of its quota/u, 'it is still full');
+    await etcd.terminate(0);
+    await etcd.restart([comparisonFlag(version)]);
+    const stale = await eventually('the member has space again', async () =>
+      (await triage(endpoints)).findings.find(({ code }) => code === 'stale-nospace-alarm'),
+    );
+    for (const line of stale.commands) {
       await type(line);
     }
   }

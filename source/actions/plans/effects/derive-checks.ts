@@ -211,7 +211,7 @@ export async function addNeededMetrics(
   const hasSilentVoter = findVoters(evidence).some(({ status }) => !status.known);
   const isNeeded = effects.some(
     (effect) =>
-      (lacksQuota && 'volume' in effect) ||
+      (lacksQuota && ('volume' in effect || effect.kind === 'clears-alarm')) ||
       (hasSilentVoter && effect.kind === 'changes-members' && effect.step.kind === 'update-member'),
   );
   return isNeeded ? metrics.addMetrics(evidence) : evidence;
