@@ -185,7 +185,7 @@ export const leaderStabilityRule = defineRule(
 );
 
 /**
- * Counts the elections of the last ten minutes that have no known cause. A single election may be a planned
+ * Judges by the elections of the last ten minutes that have no known cause, but reports all. A single election may be a planned
  * move. Until the session has lasted that long, the members' own counts say whether elections are frequent.
  */
 function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdict<'frequent-elections'>[] {
@@ -210,7 +210,7 @@ function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdict<'freq
     const state = recent.length > 0 ? 'confirmed' : findElectionState(evidence, counted);
     return [reportFrequentElections(counted, describesPresent(counted, 'since-start', state))];
   }
-  const last = recent.at(-1) ?? all.at(-1);
+  const last = all.at(-1);
   if (last === undefined) {
     return counted === undefined ? reportStableLeader(evidence) : [reportOk(formatElectionCount(counted))];
   }
@@ -220,16 +220,19 @@ function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdict<'freq
       reportOk(`${moved}${recent.length < all.length ? '' : `, once in ${formatWatchedTime(evidence)}`}`),
     ];
   }
-  const terms = recent.reduce((sum, change) => sum + change.terms, 0);
+  const terms = all.reduce((sum, change) => sum + change.terms, 0);
+  const elections = `${formatCount(all.length, 'election')} in ${formatWatchedTime(evidence)}`;
+  const unexplained =
+    recent.length < all.length ? `, ${formatNumber(recent.length)} without a known cause` : '';
   return [
     {
       severity: recent.length >= changesCritical ? 'critical' : 'warning',
-      title: `leader unstable: ${formatCount(recent.length, 'election')} in ${formatWatchedTime(evidence)}`,
+      title: `leader unstable: ${elections}${unexplained}`,
       ...causeOfElections,
       evidence: [
         moved,
         `${formatCount(terms, 'term')} passed`,
-        `leaders ${formatList(recent.map(({ to }) => labelOf(evidence, to)))}`,
+        `leaders ${formatList(all.map(({ to }) => labelOf(evidence, to)))}`,
       ],
     },
   ];

@@ -268,6 +268,14 @@ test('leader stability: elections with a known cause do not count', () => {
     'warning',
   );
   assert.equal(severity({ leaderChanges: [election(8, 1, true), election(5, 2, true)] }), 'ok');
+  // An explained election does not count for the severity, but the verdict does not hide it.
+  const mixed = [...leaderChanges, election(1, 1, true)];
+  const verdict = judgeCluster(clusterOf(members, { history: { ...calm, leaderChanges: mixed } })).find(
+    ({ rule }) => rule === 'leader-stability',
+  );
+  assert.equal(verdict?.severity, 'warning');
+  assert.match(verdict.title, /: 4 elections in \w+, 3 without a known cause$/u);
+  assert.match(JSON.stringify(verdict.evidence), /m2 was elected (60s|1m) ago/u);
   // Another program defragments one member after the other, and moves the leadership away before.
   const sizes = (minutesAgo: number, ...all: readonly number[]) => ({
     atMs: probedAtMs - minutesAgo * 60_000,
