@@ -11,7 +11,7 @@ const signs: Readonly<Record<string, string>> = {
   ...mapCharacters('╭╮╰╯', '+'),
   ...mapCharacters('─┄–−⋯', '-'),
   ...mapCharacters('│▏▎▍▌▋▊▉', '|'),
-  ...mapCharacters('❯→', '>'),
+  ...mapCharacters('❯→≥', '>'),
   ...mapCharacters('▸', '+'),
   ...mapCharacters('▾', '-'),
   ...mapCharacters('←⏎⌫', '<'),

@@ -155,10 +155,12 @@ export class ChangeRates {
     prefix: new Map(),
     writer: new Map(),
   };
+  /** Divides the kind `(others)` by the first directory of the keys. */
+  readonly #others = new Map<string, NameCounts>();
   #places = new Map<ByteString, Place>();
   readonly #all = new NameCounts();
   readonly #sinceSecond: number;
-  #tidiedSecond = 0;
+  readonly #tidiedSeconds = new Map<Map<string, NameCounts>, number>();
 
   /** `sinceMs` is the wall time from which on every change is counted. */
   constructor(sinceMs: number) {
@@ -168,9 +170,12 @@ export class ChangeRates {
   count({ key, bytes, writer, value, atMs }: CountedChange): void {
     const second = Math.max(this.#sinceSecond, Math.floor(atMs / 1_000));
     const { kind, prefix } = this.#place(key, value);
-    this.#named('kind', kind, second).add(second, bytes);
-    this.#named('prefix', prefix, second).add(second, bytes);
-    this.#named('writer', writerName(writer), second).add(second, bytes);
+    this.#named(this.#counts.kind, kind, second).add(second, bytes);
+    this.#named(this.#counts.prefix, prefix, second).add(second, bytes);
+    this.#named(this.#counts.writer, writerName(writer), second).add(second, bytes);
+    if (!this.#counts.kind.has(kind)) {
+      this.#named(this.#others, prefix.slice(0, prefix.indexOf('/', 1) + 1), second).add(second, bytes);
+    }
     this.#all.add(second, bytes);
   }
 
@@ -194,6 +199,17 @@ export class ChangeRates {
       seconds: covered,
       ...this.#all.measureRates(now, covered),
     };
+  }
+
+  /**
+   * Says in which first directories the changes of the kind `(others)` were. The path is empty for changes that can
+   * have been anywhere.
+   */
+  locateOthers(seconds: number, nowMs: number): readonly { path: ByteString; eventsPerSecond: number }[] {
+    return Array.from(this.#others, ([name, counts]) => ({
+      path: name === unnamed.others ? '' : name,
+      eventsPerSecond: counts.measureRates(Math.floor(nowMs / 1_000), seconds).eventsPerSecond,
+    })).filter(({ eventsPerSecond }) => eventsPerSecond > 0);
   }
 
   /** Returns the name under which a change is counted. */
@@ -220,14 +236,13 @@ export class ChangeRates {
     return place;
   }
 
-  #named(by: RateDimension, name: string, second: number): NameCounts {
-    const names = this.#counts[by];
+  #named(names: Map<string, NameCounts>, name: string, second: number): NameCounts {
     const known = names.get(name);
     if (known !== undefined) {
       return known;
     }
-    if (names.size >= namesMax && this.#tidiedSecond < second) {
-      this.#tidiedSecond = second;
+    if (names.size >= namesMax && (this.#tidiedSeconds.get(names) ?? 0) < second) {
+      this.#tidiedSeconds.set(names, second);
       dropIdle(names, second);
     }
     const kept = names.size < namesMax ? name : unnamed.others;

@@ -245,6 +245,22 @@ describe('the overview', () => {
       assert.match(screen.frame, /Busiest.*\n│ \/jobs\/ .* 0\.\d\/s ││ \/jobs\/ .* 0\.\d\/s/u);
     }));
 
+  test('counts all changes of a directory, however many subdirectories change', () =>
+    withOverview({ ...demoCluster, keys: { '/jobs/a': 'on' } }, async (screen, client) => {
+      const writeEach = async (keyOf: (index: number) => string) => {
+        for (let index = 0; index < 3_000; index += 1) {
+          client.write(keyOf(index), 'x', screen.clock.nowMs());
+        }
+        await screen.advance(4_000);
+      };
+      await writeEach((index) => `/jobs/${index}/state`);
+      const [, total] = /Busiest ─ changes (\d+\/s)/u.exec(screen.frame) ?? assert.fail(screen.frame);
+      assert.match(screen.frame, new RegExp(`/jobs/ [^│\\n]* ${total} │`, 'u'));
+      // There are now too many first directories to count each.
+      await writeEach((index) => `/other-${index}/state`);
+      assert.match(screen.frame, /\/jobs\/ [^│\n]* ≥\d+\/s │/u);
+    }));
+
   test('names a member in place of a loopback address', () =>
     withOverview(demoCluster, async ({ frame }) => assert.match(frame, /^ m1 {2}/u), {
       contextName: '127.0.0.1:2379',

@@ -1,7 +1,7 @@
 import { toBytes } from '../../../../base/bytes/byte-string.js';
 import { sumOf } from '../../../../base/collections.js';
 import { fit, fitRight } from '../../../../base/text/cells.js';
-import { byteSize, formatCount, formatNumber } from '../../../../base/text/quantities.js';
+import { byteSize, formatCount, formatNumber, unknownText } from '../../../../base/text/quantities.js';
 import type { Row } from '../../../../base/text/row.js';
 import { span } from '../../../../base/text/rows.js';
 import { keyText } from '../../../../base/text/safe-text.js';
@@ -54,8 +54,7 @@ function createRowDrawer(
   state: OverviewState,
   width: number,
 ): (filler: Filler) => Row {
-  const rates = measureRates(state)?.rows ?? [];
-  const all = state.usage.kind === 'measured' ? state.usage.fillers : [];
+  const describeRate = createRateDescriber(state);
   const largest = Math.max(...fillers.map(weigh));
   const sizeWidth = 1 + columnWidth(fillers.map(sizeOf), 0, 15);
   const hasCount = width >= countColumnsMin && fillers[0]?.bytes !== undefined;
@@ -63,17 +62,45 @@ function createRowDrawer(
   const room = width - sizeWidth - countWidth - rateWidth - 1;
   const nameWidth = columnWidth(fillers.map(nameOf), 8, Math.max(8, Math.min(24, room - barWidthMin)));
   return (filler) => {
-    const { path } = filler;
-    // The row of a readable prefix has only the keys that are in none of its directories.
-    const isWhole = path !== undefined && !all.some((each) => each !== filler && each.path?.startsWith(path));
-    const own = rates.filter(({ name }) => name === filler.name || (isWhole && name.startsWith(path)));
-    const rate = sumOf(own, ({ eventsPerSecond }) => eventsPerSecond);
     return [
       span(fit(nameOf(filler), nameWidth), 'key'),
       span(hasCount ? fitRight(countOf(filler), countWidth) : '', 'dim'),
       span(`${fitRight(sizeOf(filler), sizeWidth)} `),
       ...gaugeRow([[weigh(filler) / largest, 'accent']], room - nameWidth),
-      span(fitRight(rate > 0 ? formatRate(rate) : '', rateWidth)),
+      span(fitRight(describeRate(filler), rateWidth)),
     ];
+  };
+}
+
+/** A rate is a lower bound if changes that were not counted by name may belong to the row. */
+function createRateDescriber(state: OverviewState): (filler: Filler) => string {
+  const table = measureRates(state);
+  if (table === undefined) {
+    return () => '';
+  }
+  const others = state.rates?.locateOthers(table.seconds, state.evidence?.probedAtMs ?? 0) ?? [];
+  const rates = [
+    ...table.rows,
+    ...others.map(({ path, eventsPerSecond }) => ({ name: path, eventsPerSecond })),
+  ];
+  const all = state.usage.kind === 'measured' ? state.usage.fillers : [];
+  return (filler) => {
+    const { path } = filler;
+    if (path === undefined) {
+      return '';
+    }
+    // The row of a readable prefix has only the keys that are in none of its directories.
+    const isWhole = !all.some((each) => each !== filler && each.path?.startsWith(path));
+    const own = isWhole
+      ? rates.filter(({ name }) => name === filler.name || name.startsWith(path))
+      : table.rows.filter(({ name }) => name === filler.name);
+    const rate = sumOf(own, ({ eventsPerSecond }) => eventsPerSecond);
+    const isLowerBound = others.some(
+      (each) => path.startsWith(each.path) && !(isWhole && each.path === path),
+    );
+    if (rate === 0) {
+      return isLowerBound ? unknownText : '';
+    }
+    return isLowerBound ? `≥${formatRate(rate)}` : formatRate(rate);
   };
 }
