@@ -215,7 +215,8 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
       ...found,
       ownMember: discovery.etcd,
       sqlStore: discovery.sqlStore,
-      ...(await resolveEndpoints(discovery.found, discovery, registry, inputs)),
+      ...((await avoidTakenAddress(discovery.found, discovery.etcd, host, inputs)) ??
+        (await resolveEndpoints(discovery.found, discovery, registry, inputs))),
     };
   }
   const wantsTls = isGiven('cacert', 'cert', 'insecure-skip-tls-verify', 'tls-server-name');
@@ -244,6 +245,30 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
     return { ...found, ownMember: discovery.etcd, ...resolveWithoutCertificates(discovery) };
   }
   throw await explainNoEtcd(host, discovery, search, { state, sudoCommand: inputs.sudoCommand });
+}
+
+/** Another cluster may respond at this host's old address. Only a diagnosis goes on, with an endpoint that fails. */
+async function avoidTakenAddress(
+  { source, endpoints: [own], settings }: FoundEtcd,
+  etcd: HostEtcd | undefined,
+  host: HostFiles,
+  { acceptsConnections, hasStartFault }: ResolveInputs,
+): Promise<BareEndpoint | undefined> {
+  if (own === undefined || etcd === undefined || isLoopbackUrl(own)) {
+    return undefined;
+  }
+  const { isOfOtherHost } = await import('./discovery/taken-address.js');
+  if (!(await isOfOtherHost(own, etcd, host)) || !(await acceptsConnections(own))) {
+    return undefined;
+  }
+  const problem = `this host does not have the address of its etcd, and another host responds at ${own}`;
+  const endpoint = `${own.startsWith('https:') ? 'https' : 'http'}://${loopback}`;
+  if (hasStartFault === undefined || (await acceptsConnections(endpoint))) {
+    const advice = `name the cluster with --endpoints, or examine this host: ${renderForCaller(onThisHost('triage'))}`;
+    throw new ConnectionError(problem, 'other', advice);
+  }
+  const values = new Map([...settings, ['endpoints', endpoint] as const]);
+  return { defaults: { source, values }, source, notes: [`${problem}, so that address is not used`] };
 }
 
 async function resolveInstance(

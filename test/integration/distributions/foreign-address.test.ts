@@ -64,4 +64,11 @@ test('an address that another host has is never given to this host', async (t) =
   const ofTaken = await triage(m2);
   assert.match(ofTaken, /10\.9\.0\.2 is in use on another host.*a member of another cluster/isu);
   assert.doesNotMatch(ofTaken, /etcdscope repair/u);
+
+  // Without a loopback URL, the member's own endpoint leads to the other cluster.
+  await configure(m2, { ...listSettings(2), LISTEN_CLIENT_URLS: 'http://10.9.0.2:2379' });
+  assert.match(await triage(m2), /10\.9\.0\.2 is in use on another host.*a member of another cluster/isu);
+  const { output } = await m2.start('etcdscope del other --yes').ended;
+  assert.match(output, /another host responds at http:\/\/10\.9\.0\.2:2379/u);
+  await m3.run('etcdctl get other --print-value-only | grep -x yes');
 });
