@@ -6,7 +6,7 @@ import { createKeysCommand } from '../../messages/typed-command.js';
 import { selectKey } from '../edit/selection.js';
 import { refuseWrite, type WritePlanResult } from '../edit/write-plan.js';
 import { listLoggedRuns } from './earlier-runs.js';
-import { EndedLeases } from './former-leases.js';
+import { EndedLeases } from './ended-leases.js';
 import { findLastChange } from './own-undos.js';
 import { countSelected, type KeysPorts } from './read-keys.js';
 

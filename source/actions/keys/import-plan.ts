@@ -13,10 +13,10 @@ import { cautionCheck } from '../plans/plan-checks.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { createKeysStep, describeBatches } from './apply-changes.js';
 import { describeUndo } from './describe-undo.js';
-import { chooseByLease, type DroppedLeases } from './former-leases.js';
-import type { KeyPut } from './key-change.js';
+import { chooseByLease, type DroppedLeases, type LeasedKey } from './former-leases.js';
 import type { KeyFile } from './key-file.js';
 import { KeyGuard } from './key-guard.js';
+import { KeyReader } from './key-reader.js';
 import { type ComparedPut, compareWithTargets, listNeededPuts, PutTally } from './put-tally.js';
 import type { KeysPorts } from './read-keys.js';
 import type { PlannedChange } from './undo-plan.js';
@@ -130,13 +130,13 @@ export async function prepareImport(
 
 export async function findLeasedKeys(
   ports: KeysPorts,
-  puts: readonly KeyPut[],
+  puts: readonly LeasedKey[],
 ): Promise<ReadonlySet<ByteString>> {
   const keys = new Set<ByteString>();
-  for await (const page of compareWithTargets(ports, [puts.map((put) => ({ put }))], 0)) {
-    for (const { change, found } of page) {
+  for await (const page of new KeyReader(ports).read(puts, ({ key }) => [key, 0])) {
+    for (const [{ key }, found] of page) {
       if (found !== undefined && found.lease !== 0n) {
-        keys.add(change.put.key);
+        keys.add(key);
       }
     }
   }

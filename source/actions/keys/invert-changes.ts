@@ -2,7 +2,7 @@
 
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import type { EndedLeases } from './former-leases.js';
+import type { EndedLeases } from './ended-leases.js';
 import type { KeyChange } from './key-change.js';
 import { isSameContent } from './key-change.js';
 import { KeyReader } from './key-reader.js';
@@ -86,6 +86,8 @@ export async function* invertChanges(
     );
     let states = new Map<string, State>();
     for await (const part of reader.read(queries, ({ key, revision }) => [key, revision])) {
+      // One look-up for all keys of the part, so that `judgeKey` and the caller wait for none.
+      await run.endedLeases.select(part.map(([, state]) => state?.lease ?? 0n));
       const inversions: Inversion[] = [];
       for (const [{ change, key, revision }, state] of part) {
         states.set(`${revision} ${key}`, state);

@@ -8,7 +8,7 @@ import { hasRevision } from '../plans/revision-ranges.js';
 import type { UndoProof } from '../plans/undo-proof.js';
 import { hasSeal, sealedChangesMin } from './batch-seal.js';
 import type { LoggedRun } from './earlier-runs.js';
-import type { EndedLeases } from './former-leases.js';
+import type { EndedLeases } from './ended-leases.js';
 import { isSameContent } from './key-change.js';
 import { findLastChange, getState, type KeyTrail } from './own-undos.js';
 

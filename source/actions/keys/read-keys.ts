@@ -16,7 +16,7 @@ export interface KeysPorts extends ObservePorts {
   /** Returns the end of this host's audit log. */
   readAuditLog(): Promise<string>;
   /** Reports the reading before a plan. */
-  readonly onProgress?: (text: string) => void;
+  readonly onProgress?: ((text: string) => void) | undefined;
 }
 
 /** Counts the selected keys with a quorum. @param revision 0 for the newest, which the result names */

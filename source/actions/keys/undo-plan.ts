@@ -27,8 +27,8 @@ import {
   type LoggedRun,
   listLoggedRuns,
 } from './earlier-runs.js';
+import { EndedLeases } from './ended-leases.js';
 import { findRestore } from './find-restore.js';
-import { EndedLeases } from './former-leases.js';
 import { type Inversion, invertChanges, toChange, type UndoneRun } from './invert-changes.js';
 import type { KeyChange } from './key-change.js';
 import { KeyGuard } from './key-guard.js';
