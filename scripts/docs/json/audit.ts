@@ -65,7 +65,12 @@ export const auditShape: Shape = {
       'the commands that undo the change, one per line, without connection flags',
       '`confirm`, and the last step if it has changed anything',
     ],
-    ['proof', 'string', 'the value of `--proof` in `undo`', 'with `change`, except for an undo'],
+    [
+      'proof',
+      'string',
+      'the value of `--proof` in `undo`',
+      'with `change`, except for an undo or an undelete',
+    ],
     ['key', 'string', 'the key, with unprintable bytes escaped', '`put`, `delete`'],
     ['expected_revision', 'number', "the key's revision in the plan; 0 for a new key", '`put`, `delete`'],
     [
@@ -78,7 +83,7 @@ export const auditShape: Shape = {
       'revision',
       'number',
       'revision that was written, compacted, compared or rescued, or where a mirror begins',
-      '`put` and `delete` that are done, `batch`, `compact`, `compare-data`, a rescue, `make-mirror --rev`',
+      '`put` and `delete` that are done, `batch`, `restore-keys` (0 if the outcome is unknown), `compact`, `compare-data`, a rescue, `make-mirror --rev`',
     ],
     ['size', 'number', 'bytes of the new value', '`put`'],
     ['size_before', 'number', 'bytes of the old value', 'the key existed'],
@@ -88,7 +93,12 @@ export const auditShape: Shape = {
       'what is done to the keys',
       '`put`, `delete` or `change-keys`, and its `confirm` line, which also has the other fields of the plan',
     ],
-    ['selection', 'prose', 'the key, prefix or range', 'with `change`, except for an import or an undo'],
+    [
+      'selection',
+      'prose',
+      'the key, prefix or range',
+      'with `change`, except for an import, an undo or an undelete',
+    ],
     ['target', 'string', 'the new key or prefix', 'a copy or move of `change-keys`'],
     ['planned', 'number', 'number of keys in the plan', '`change-keys`'],
     [
@@ -137,7 +147,7 @@ export const auditShape: Shape = {
     [
       'keys',
       'string',
-      'the keys, separated by spaces; for a lease, the first 20 keys',
+      'the keys, separated by spaces; for a lease, the first 20 keys. `undelete` writes a line `restore-keys` for each transaction',
       '`revoke-lease`, `restore-keys`',
     ],
     ['lease', 'id', 'lease id', 'a step about a lease'],

@@ -5,7 +5,7 @@
  */
 
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
-import type { ByteString } from '../../base/bytes/byte-string.js';
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { describeStop } from '../../base/errors/hangup.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -22,7 +22,8 @@ import type { KeysOutcome, KeysRun, KeysStep } from '../plans/plan.js';
 import type { StepReport } from '../plans/step-report.js';
 import { createSeal, sealBatch, sealedChangesMin } from './batch-seal.js';
 import type { ChangeIdentity } from './earlier-runs.js';
-import { buildBatch, isApplied, type KeyChange, measureChange } from './key-change.js';
+import { EndedLeases } from './ended-leases.js';
+import { buildBatch, isApplied, type KeyChange, listPuts, measureChange } from './key-change.js';
 import type { KeysPorts } from './read-keys.js';
 import { RunWitnesses, type Witness } from './run-witnesses.js';
 import type { DeletionWatch } from './watch-deletions.js';
@@ -38,7 +39,7 @@ export interface ChangeWork extends Pick<KeysEffect, 'volume' | 'leases' | 'wayB
   /** Keys at the revision of the plan that the run changes last. */
   readonly witnesses?: readonly Witness[];
   /** Lists the changes. The signal of the ports stops the run. */
-  readonly list: (ports: KeysPorts) => AsyncIterable<readonly KeyChange[]>;
+  readonly list: (ports: KeysPorts) => AsyncIterable<readonly KeyChange[]> | Iterable<readonly KeyChange[]>;
   /** Starts before the first change. A change is left out if a key that it expects to be absent has been deleted. */
   readonly watchDeletions?: (ports: KeysPorts) => Promise<DeletionWatch>;
   /** Counts the keys that are left although all changes were made. */
@@ -47,6 +48,8 @@ export interface ChangeWork extends Pick<KeysEffect, 'volume' | 'leases' | 'wayB
   readonly shortfall?: string | undefined;
   /** True to return the deleted keys with their values. */
   readonly keepsDeleted?: boolean;
+  /** An undelete has no undo command, so the audit log names its keys. A key that it leaves out is no failure. */
+  readonly isUndelete?: boolean;
 }
 
 /** etcd takes 128 operations in a transaction, nested ones included, and 1.5 MB in a request. */
@@ -72,7 +75,7 @@ export function describeBatches(count: number): string {
 export function createKeysStep(work: ChangeWork, ports: KeysPorts): KeysStep {
   const { identity, revision, count, undoneRevision, volume, leases, wayBack } = work;
   // An undo has no undo, so nothing has to recognize its transactions.
-  const seal = undoneRevision === undefined ? createSeal() : undefined;
+  const seal = undoneRevision === undefined && work.isUndelete !== true ? createSeal() : undefined;
   return {
     kind: 'change-keys',
     change: identity.change,
@@ -89,6 +92,8 @@ export function createKeysStep(work: ChangeWork, ports: KeysPorts): KeysStep {
     perform: (run) => new ChangeRun({ ...work, seal }, ports, run).run(),
   };
 }
+
+type SkipReason = 'another client was faster' | 'the lease has ended';
 
 type SealedWork = ChangeWork & Pick<KeysStep, 'seal'>;
 
@@ -113,7 +118,7 @@ class ChangeRun {
   #lastRevision: number;
   /** Transactions that may have been applied, although no response says so. */
   #unanswered = 0;
-  #firstSkipped: ByteString | undefined;
+  readonly #leftOut = new Map<SkipReason, { count: number; readonly first: ByteString }>();
 
   constructor(work: SealedWork, ports: KeysPorts, { stop, onProgress, checkBatch, recordBatch }: KeysRun) {
     this.#recordBatch = recordBatch;
@@ -143,7 +148,7 @@ class ChangeRun {
       await this.#applyAll();
       const { shortfall } = this.#work;
       if (this.#skipped > 0) {
-        return this.#end('failed', this.#describeSkipped());
+        return this.#end(this.#work.isUndelete === true ? 'done' : 'failed', this.#describeSkipped());
       }
       if (shortfall === undefined) {
         return this.#end('done', await this.#describeLeft());
@@ -206,6 +211,9 @@ class ChangeRun {
     try {
       await this.#commit(batch);
     } catch (error) {
+      if (error instanceof EtcdError && error.kind === 'not-found') {
+        return [...(await this.#skipEndedLeases(batch, error)), ...waiting.slice(batch.length)];
+      }
       const isTooMuch = error instanceof EtcdError && ['too-large', 'invalid-argument'].includes(error.kind);
       if (!isTooMuch || batch.length === 1) {
         throw error;
@@ -228,6 +236,29 @@ class ChangeRun {
     return waiting.slice(batch.length);
   }
 
+  /** etcd refuses a whole transaction if one of its leases has ended since the plan. Returns the other changes. */
+  async #skipEndedLeases(batch: readonly KeyChange[], refusal: EtcdError): Promise<readonly KeyChange[]> {
+    const leases = batch.flatMap(listPuts).map(({ lease }) => lease);
+    const ended = await this.#retrier.call(() => new EndedLeases(this.#ports).select(leases));
+    if (ended.size === 0) {
+      throw refusal;
+    }
+    const { living = [], lapsed = [] } = Object.groupBy(batch, (change) =>
+      listPuts(change).some(({ lease }) => ended.has(lease)) ? 'lapsed' : 'living',
+    );
+    for (const change of lapsed) {
+      this.#skip(change, 'the lease has ended');
+    }
+    return living;
+  }
+
+  #skip({ put, remove }: KeyChange, reason: SkipReason): void {
+    const keys = this.#leftOut.get(reason) ?? { count: 0, first: remove ?? put?.key ?? '' };
+    keys.count += 1;
+    this.#leftOut.set(reason, keys);
+    this.#skipped += 1;
+  }
+
   async #commit(changes: readonly KeyChange[]): Promise<void> {
     const { revision, seal, keepsDeleted = false } = this.#work;
     this.#watch?.assertComplete();
@@ -237,12 +268,16 @@ class ChangeRun {
     );
     const request = buildBatch(batch, revision, keepsDeleted);
     const options: CallOptions = { checkUnknownHistory: (found) => this.#witnesses.check(found, batch) };
-    const { responses, header } = await this.#retrier.call(() =>
+    const [startMs, unansweredBefore] = [this.#ports.nowMs(), this.#unanswered];
+    const send = () =>
       this.#ports.client.kv.txn(request, options).catch((error: unknown) => {
         this.#unanswered += Number(error instanceof UnknownOutcomeError);
         throw error;
-      }),
-    );
+      });
+    const { responses, header } = await this.#retrier.call(send).catch(async (error: unknown) => {
+      await this.#recordRestored(this.#unanswered > unansweredBefore ? batch : [], undefined, startMs);
+      throw error;
+    });
     this.#lastRevision = header?.revision ?? 0;
     const applied = batch.filter((_, index) => responses[index]?.responseTxn?.succeeded);
     this.#witnesses.notePuts(applied, this.#lastRevision);
@@ -255,12 +290,28 @@ class ChangeRun {
       if (isApplied(change, response)) {
         this.#changed += 1;
       } else {
-        this.#skipped += 1;
-        this.#firstSkipped ??= change.remove ?? change.put?.key;
+        this.#skip(change, 'another client was faster');
       }
     }
     if (this.#applied > appliedBefore) {
       await this.#noteWrite(this.#applied - appliedBefore >= sealedChangesMin);
+    }
+    const restored =
+      this.#unanswered > unansweredBefore
+        ? batch.filter((change, index) => isApplied(change, responses[index]?.responseTxn))
+        : applied;
+    await this.#recordRestored(restored, this.#lastRevision, startMs);
+  }
+
+  async #recordRestored(changes: readonly KeyChange[], revision: number | undefined, startMs: number) {
+    if (this.#work.isUndelete === true && changes.length > 0) {
+      const keys = changes.flatMap(listPuts).map(({ key }) => toBytes(key));
+      await this.#recordBatch({
+        kind: 'restored',
+        keys,
+        revision,
+        durationMs: this.#ports.nowMs() - startMs,
+      });
     }
   }
 
@@ -269,7 +320,7 @@ class ChangeRun {
     const { seal, count } = this.#work;
     this.#writes.push({ revision: this.#lastRevision, isSealed });
     if (!isSealed && seal !== undefined && this.#changed + this.#skipped < count) {
-      await this.#recordBatch(this.#lastRevision);
+      await this.#recordBatch({ kind: 'unsealed', revision: this.#lastRevision });
     }
   }
 
@@ -284,8 +335,11 @@ class ChangeRun {
   }
 
   #describeSkipped(): string {
-    const keys = `${formatCount(this.#skipped, 'key')}, such as ${nameKey(this.#firstSkipped ?? '')}`;
-    return `; left out, because another client was faster: ${keys}`;
+    return Array.from(
+      this.#leftOut,
+      ([reason, { count, first }]) =>
+        `; left out, because ${reason}: ${formatCount(count, 'key')}, such as ${nameKey(first)}`,
+    ).join('');
   }
 
   async #describeLeft(): Promise<string> {

@@ -184,12 +184,16 @@ export function listResumedRuns(runs: readonly LoggedRun[], revision: number): r
     .toReversed();
 }
 
+/** Up to 0.5.0, each `restore-keys` was a step of its own, and its line had no revision. */
+const isBatch = ({ action, revision }: Entry): boolean =>
+  action === 'batch' || (action === 'restore-keys' && revision !== undefined);
+
 /** Returns the lines of the steps that changed a cluster, or may have, oldest first. */
 export function listLoggedChanges(log: string, clusterId: bigint): readonly Entry[] {
   const entries = log
     .split('\n')
     .map(parseEntry)
-    .filter(({ cluster, action }) => cluster === hexId(clusterId) && action !== 'batch');
+    .filter(({ cluster, ...entry }) => cluster === hexId(clusterId) && !isBatch(entry));
   // A run that was killed has left only its confirmation.
   return entries.filter(({ action, outcome, count, pid }, index) =>
     action === 'confirm'

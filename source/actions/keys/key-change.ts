@@ -77,7 +77,7 @@ function buildChange(change: KeyChange, revision: number, prevKv: boolean): Requ
   return RequestOp.create({ requestTxn: TxnRequest.create(txn) });
 }
 
-const listPuts = ({ put, secondPut }: KeyChange): readonly KeyPut[] =>
+export const listPuts = ({ put, secondPut }: KeyChange): readonly KeyPut[] =>
   [put, secondPut].filter((each) => each !== undefined);
 
 function buildGuards({ put, remove, leaseHolder, expected }: KeyChange, revision: number): Compare[] {

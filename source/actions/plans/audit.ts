@@ -21,6 +21,7 @@ export interface AuditEntry {
   readonly action:
     | 'confirm'
     | 'batch'
+    | 'restore-keys'
     | AccessAction
     | RequestAction
     | PlanStep['kind']

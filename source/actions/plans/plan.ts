@@ -231,7 +231,6 @@ export type ClusterStep =
   | KeysStep
   | LoadStep
   | RequestStep
-  | RestoreKeysStep
   | WriteStep;
 
 export type StepOf<Kind> = Extract<PlanStep, { readonly kind: Kind }>;
@@ -307,7 +306,7 @@ export interface HostStep {
 export interface KeysStep {
   readonly kind: 'change-keys';
   readonly change: 'delete' | 'copy' | 'move' | 'import' | 'restore';
-  /** Lets an undo recognize the run's transactions. Undefined for an undo. */
+  /** Lets an undo recognize the run's transactions. Undefined for a change that has no undo command. */
   readonly seal: string | undefined;
   /** True if the changes need more than one transaction. */
   readonly isBatched: boolean;
@@ -322,8 +321,19 @@ export interface KeysRun {
   readonly stop: AbortSignal;
   readonly onProgress: (progress: StepReport) => void;
   readonly checkBatch: CheckBatch;
-  readonly recordBatch: (revision: number) => Promise<void>;
+  /** Writes an audit line for one transaction of the step. @throws AuditError */
+  readonly recordBatch: (batch: LoggedBatch) => Promise<void>;
 }
+
+export type LoggedBatch =
+  | { readonly kind: 'unsealed'; readonly revision: number }
+  /** Without a revision, etcd has not responded, and may have created the keys. */
+  | {
+      readonly kind: 'restored';
+      readonly keys: readonly Uint8Array[];
+      readonly revision: number | undefined;
+      readonly durationMs: number;
+    };
 
 export interface KeysOutcome {
   readonly outcome: 'done' | 'failed';
@@ -373,20 +383,6 @@ export interface LoadStep {
   /** All keys are below it. */
   readonly prefix: string;
   readonly members: readonly PlanMember[];
-}
-
-/** Creates deleted keys again. Keys that exist again by then are left as they are. */
-export interface RestoreKeysStep {
-  readonly kind: 'restore-keys';
-  /** Few enough for one transaction. */
-  readonly keys: readonly KeyToRestore[];
-}
-
-export interface KeyToRestore {
-  readonly key: Uint8Array;
-  readonly value: Uint8Array;
-  /** 0 for no lease. */
-  readonly lease: bigint;
 }
 
 export interface NewMember {

@@ -3,7 +3,7 @@ import { explainError } from '../../base/errors/explain-error.js';
 import { describeStop } from '../../base/errors/hangup.js';
 import { leaseField } from '../../base/text/json-output.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
-import { safeText } from '../../base/text/safe-text.js';
+import { keyText, safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { UnknownOutcomeError } from '../../etcd/client/errors.js';
 import { noCommandFlags } from '../../messages/command-flags.js';
@@ -20,6 +20,7 @@ import {
   changesCluster,
   findStep,
   type HostPlan,
+  type LoggedBatch,
   type MaintenancePlan,
   type PlanDraft,
   type PlanStep,
@@ -224,8 +225,8 @@ async function runSteps(
         report({ type: 'step-progressed', step: index, progress }),
       );
       const checkBatch = gate.createBatchCheck(step);
-      const recordBatch = (revision: number) =>
-        ports.audit.append(auditLine(ports.actor, createBatchEntry(plan, revision, ports.nowMs())));
+      const recordBatch = (batch: LoggedBatch) =>
+        ports.audit.append(auditLine(ports.actor, createBatchEntry(plan, batch, ports.nowMs())));
       const result = await performAndRecord(plan, step, { ports, stop, onProgress, checkBatch, recordBatch });
       steps.push(result);
       if (step.kind === 'save-snapshot' && result.outcome === 'done') {
@@ -268,8 +269,10 @@ function doneText(
       ? freedText(plan, steps)
       : `${freedText(plan, steps)}, but ${renderText(advice.text, commandFlags)}: ${commandText(advice.commands[0], commandFlags)}`;
   }
-  // Only the step knows the id of a new lease, and which leases it has kept.
-  return `done: ${(action === 'grant-lease' || action === 'revoke-leases' ? steps[0]?.message : undefined) ?? title}`;
+  // Only the step knows the id of a new lease, and which leases or keys it has left out.
+  const isToldByStep =
+    action === 'grant-lease' || action === 'revoke-leases' || (steps[0]?.keys?.skipped ?? 0) > 0;
+  return `done: ${(isToldByStep ? steps[0]?.message : undefined) ?? title}`;
 }
 
 const progressPauseMs = 250;
@@ -332,10 +335,22 @@ function confirmationEntry(plan: MaintenancePlan, atMs: number): AuditEntry {
   };
 }
 
-function createBatchEntry(plan: MaintenancePlan, revision: number, atMs: number): AuditEntry {
+function createBatchEntry(plan: MaintenancePlan, batch: LoggedBatch, atMs: number): AuditEntry {
   const { details, ...entry } = confirmationEntry(plan, atMs);
+  if (batch.kind === 'restored') {
+    const { keys, revision, durationMs } = batch;
+    const isKnown = revision !== undefined;
+    const ofBatch = {
+      count: keys.length,
+      keys: keys.map((key) => keyText(key)).join(' '),
+      revision: revision ?? 0,
+      duration_ms: durationMs,
+      message: `${formatCount(keys.length, 'key')} ${isKnown ? 'restored' : 'may have been restored'}`,
+    };
+    return { ...entry, action: 'restore-keys', outcome: isKnown ? 'done' : 'unknown', details: ofBatch };
+  }
   const { plan: _title, steps: _steps, undo: _undo, left_out: _leftOut, ...ofRun } = details;
-  return { ...entry, action: 'batch', outcome: 'done', details: { ...ofRun, revision } };
+  return { ...entry, action: 'batch', outcome: 'done', details: { ...ofRun, revision: batch.revision } };
 }
 
 function describeUndo(plan: MaintenancePlan | undefined): AuditEntry['details'] {

@@ -18,12 +18,13 @@ function changesOneKeyReversibly(step: PlanStep): boolean {
   switch (step.kind) {
     case 'write':
       return (step.before === undefined || step.effect.wayBack !== 'none') && keepsLease(step);
-    case 'restore-keys':
-      return step.keys.length === 1;
     case 'change-keys': {
       const { wayBack } = step.effect;
-      if (step.details['planned'] !== 1 || wayBack === 'none') {
+      if (step.details['planned'] !== 1) {
         return false;
+      }
+      if (wayBack === 'none') {
+        return step.change === 'restore';
       }
       if (step.change === 'delete') {
         return wayBack.hasNoLease === true;

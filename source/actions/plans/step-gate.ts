@@ -18,8 +18,8 @@ export interface GatePorts extends CheckPorts {
   readonly client: CheckPorts['client'] & Pick<EtcdClient, 'checkHistory'>;
   /** The connection to the cluster that the plan changes. Results and audit lines are rendered with it. */
   readonly commandFlags: CommandFlags;
-  /** Probes the cluster again. */
-  collect(): Promise<ClusterEvidence>;
+  /** Probes the cluster again. It waits only briefly for the members at `silentEndpoints`. */
+  collect(silentEndpoints?: readonly string[]): Promise<ClusterEvidence>;
   pause(ms: number): Promise<void>;
 }
 
@@ -34,6 +34,9 @@ const settleMaxMs = 60_000;
 const settlePauseMs = 1_000;
 /** A member that restarts is silent, too. The kubelet waits 10 s before it starts a failed container again. */
 const absenceMinMs = 15_000;
+
+/** The time for which a timeout of the plan's probe counts as the member's present state. */
+const recentSilenceMs = 5_000;
 
 const transient = (text: Text): StepObstacle => ({ kind: 'transient', text });
 
@@ -78,8 +81,8 @@ export class StepGate {
     const startMs = ports.nowMs();
     const lost = action !== 'remove-member' && step.kind === 'remove-member' ? step.member : undefined;
     reportObstacle();
-    for (;;) {
-      const evidence = await addNeededMetrics(await ports.collect(), effects, this.#metrics);
+    for (let silent = this.#listSilent(effects); ; silent = []) {
+      const evidence = await addNeededMetrics(await ports.collect(silent), effects, this.#metrics);
       this.#evidence = evidence;
       if (lost !== undefined && isBack(evidence, lost)) {
         return { kind: 'obsolete', text: `${lost.name} runs again, so it is not lost and stays a member` };
@@ -97,6 +100,18 @@ export class StepGate {
       reportObstacle(obstacle.text);
       await ports.pause(settlePauseMs);
     }
+  }
+
+  /** A change of keys needs only a quorum, so it does not wait again for a member that its plan has just waited for. */
+  #listSilent(effects: readonly StepEffect[]): readonly string[] {
+    const { evidence } = this.#plan;
+    if (evidence === undefined || !effects.every((effect) => 'volume' in effect)) {
+      return [];
+    }
+    const ageMs = this.#ports.nowMs() - evidence.probedAtMs - evidence.durationMs;
+    return evidence.members.flatMap(({ endpoint, status }) =>
+      ageMs < recentSilenceMs && !status.known && status.why.reason === 'timeout' ? (endpoint ?? []) : [],
+    );
   }
 
   /** Call this after `waitUntilClear` of the same step. */

@@ -1,8 +1,8 @@
-import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
-import { keyLine, keyText, safeText } from '../../base/text/safe-text.js';
+import { formatNumber, hexId } from '../../base/text/quantities.js';
+import { keyLine, safeText } from '../../base/text/safe-text.js';
 import type { AuditEntry } from './audit.js';
 import { createKeys, type Effect, type Effects } from './effects/effect.js';
-import { measureWrite, noWrites, sumVolumes } from './effects/write-volume.js';
+import { noWrites } from './effects/write-volume.js';
 import { describeLoadEffects } from './load/load-size.js';
 import type { MembershipStep } from './membership-checks.js';
 import type { MaintenancePlan, NewMember, PlanMember, PlanStep, StepOf, WriteStep } from './plan.js';
@@ -187,17 +187,6 @@ const stepKinds: { readonly [Kind in PlanStep['kind']]: StepKind<StepOf<Kind>> }
       ...(mayBeApplied !== true && { applied: Number(write?.kind === 'written') }),
       ...(write?.kind === 'written' && { last_revision: write.revision }),
     }),
-  },
-  'restore-keys': {
-    ...oneRequest,
-    name: ({ keys }) => `restore ${formatCount(keys.length, 'key')}`,
-    effects: ({ keys }) => [
-      // No gate checks the leases: the step leaves out the keys whose lease has ended.
-      createKeys(sumVolumes(keys.map(({ key, value }) => measureWrite(key, value.length)))),
-    ],
-    perform: async (step, { ports }) =>
-      (await import('./restore-keys-step.js')).restoreKeys(step, ports.client),
-    auditDetails: ({ keys }) => ({ count: keys.length, keys: keys.map(({ key }) => keyText(key)).join(' ') }),
   },
   'change-keys': {
     name: ({ change }) => change,

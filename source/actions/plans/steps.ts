@@ -11,7 +11,7 @@ import { writeTestKey } from './cluster-steps.js';
 import { defragmentTimeoutMs } from './defragment-plan.js';
 import type { CheckBatch } from './effects/effect.js';
 import type { LoadFigures } from './load/load-figures.js';
-import type { KeysOutcome, PlanMember, StepOf } from './plan.js';
+import type { KeysOutcome, KeysRun, PlanMember, StepOf } from './plan.js';
 import type { StepReport } from './step-report.js';
 import { performWrite, type WriteOutcome } from './write-step.js';
 
@@ -65,8 +65,7 @@ export interface StepRun {
   readonly stop: AbortSignal;
   readonly onProgress: (progress: StepReport) => void;
   readonly checkBatch: CheckBatch;
-  /** Writes an audit line for one transaction of the step. @throws AuditError */
-  readonly recordBatch: (revision: number) => Promise<void>;
+  readonly recordBatch: KeysRun['recordBatch'];
 }
 
 export async function save(

@@ -1,12 +1,17 @@
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { describeMissingMembers } from '../../triage/evidence/cluster/responding-members.js';
 import { confirmationFor } from './confirmation.js';
-import { type ClusterStep, type KeyToRestore, type PlanCheck, type PlanResult, refusePlan } from './plan.js';
+import { type KeysStep, type PlanCheck, type PlanResult, refusePlan } from './plan.js';
 import { cautionCheck, failCheck } from './plan-checks.js';
 
-interface DeletedKey extends KeyToRestore {
+interface DeletedKey {
+  readonly key: ByteString;
+  readonly value: Uint8Array;
+  /** 0 for no lease. */
+  readonly lease: bigint;
   /** The revision of its deletion, if that is known. */
   readonly deletedAt: number | undefined;
 }
@@ -35,13 +40,10 @@ export interface UndeleteFacts {
   readonly doubtful: number;
 }
 
-/** etcd takes 128 operations in a transaction, and 1.5 MB in a request. */
-const stepKeysMax = 100;
-const stepBytesMax = 1_000_000;
-
 const previewLinesMax = 300;
 
-export function planUndelete(facts: UndeleteFacts): PlanResult {
+/** @param step writes the keys of `facts` */
+export function planUndelete(facts: UndeleteFacts, step: KeysStep): PlanResult {
   const { evidence, contextName, keys, leaseChecks } = facts;
   if (evidence.clusterId === undefined) {
     return refusePlan(describeMissingMembers(evidence));
@@ -54,7 +56,7 @@ export function planUndelete(facts: UndeleteFacts): PlanResult {
     kind: 'plan',
     plan: {
       action: 'undelete',
-      title: `Restore ${keys.length === 1 ? keyText(first.key) : formatCount(keys.length, 'deleted key')}`,
+      title: `Restore ${keys.length === 1 ? keyText(toBytes(first.key)) : formatCount(keys.length, 'deleted key')}`,
       happens: describeEffects(facts),
       sameAs: [],
       checks: [...leaseChecks, ...checkObjects(facts), ...checkEncryption(facts)],
@@ -62,7 +64,7 @@ export function planUndelete(facts: UndeleteFacts): PlanResult {
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
       evidence,
-      steps: splitKeys(keys),
+      steps: [step],
       preview: [{ lines: listKeys(keys) }],
     },
   };
@@ -134,27 +136,10 @@ function checkEncryption({ encrypted: { unchecked, unreadable } }: UndeleteFacts
   ];
 }
 
-function splitKeys(keys: readonly KeyToRestore[]): readonly ClusterStep[] {
-  const steps: KeyToRestore[][] = [];
-  let bytes = 0;
-  for (const each of keys) {
-    const last = steps.at(-1);
-    const size = each.key.length + each.value.length;
-    if (last === undefined || last.length === stepKeysMax || bytes + size > stepBytesMax) {
-      steps.push([each]);
-      bytes = size;
-    } else {
-      last.push(each);
-      bytes += size;
-    }
-  }
-  return steps.map((some) => ({ kind: 'restore-keys', keys: some }));
-}
-
 function listKeys(keys: readonly DeletedKey[]): readonly string[] {
   const lines = keys.slice(0, previewLinesMax).map(({ key, value, deletedAt }) => {
     const when = deletedAt === undefined ? '' : `, deleted at rev ${formatNumber(deletedAt)}`;
-    return `+ ${keyText(key)}  ${byteSize(value.length)}${when}`;
+    return `+ ${keyText(toBytes(key))}  ${byteSize(value.length)}${when}`;
   });
   const more = keys.length - lines.length;
   return more > 0 ? [...lines, `… ${formatCount(more, 'more key')}`] : lines;

@@ -4,8 +4,9 @@ import { mayChange } from '../../etcd/client/granted-keys.js';
 import { isEncrypted } from '../../kubernetes/codec/envelope.js';
 import { isRegistryKey } from '../../kubernetes/codec/registry-key.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
-import type { ObservePorts } from '../../triage/probe.js';
 import { chooseByLease, type DroppedLeases } from '../keys/former-leases.js';
+import type { KeysPorts } from '../keys/read-keys.js';
+import { createUndeleteStep } from '../keys/undelete-step.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';
 import { planUndelete, type UndeleteFacts } from '../plans/undelete-plan.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
@@ -16,7 +17,7 @@ import { repeatAtMoment } from './repeat-search.js';
 import { chooseKeys, type RestoreOptions } from './restore-objects.js';
 import type { FoundDeletion } from './search-result.js';
 
-type KeyWritingPorts = ObservePorts & { readonly openKeyring?: OpenKeyring | undefined };
+type KeyWritingPorts = KeysPorts & { readonly openKeyring?: OpenKeyring | undefined };
 
 /** Probes the cluster, and plans to write the keys back. Rejects with an EtcdError. */
 export async function prepareUndelete(
@@ -45,16 +46,18 @@ export async function prepareUndelete(
   }
   const [limits, evidence] = await Promise.all([client.auth.limits(), collectPlanEvidence(ports)]);
   const keys = lost.map(({ key, value, lease }) => ({
-    key: toBytes(key),
+    key,
     value,
     lease,
     deletedAt: found.deletedAt(key),
   }));
-  const forbidden = keys.find(({ key }) => limits !== undefined && !mayChange(limits.grants, key));
+  const forbidden = keys.find(({ key }) => limits !== undefined && !mayChange(limits.grants, toBytes(key)));
   if (forbidden !== undefined && limits !== undefined) {
-    return refusePlan(`${keyText(forbidden.key)} may not be changed by this user: ${limits.inWords}`);
+    return refusePlan(
+      `${keyText(toBytes(forbidden.key))} may not be changed by this user: ${limits.inWords}`,
+    );
   }
-  return planUndelete({
+  const facts = {
     evidence,
     contextName,
     keys,
@@ -66,7 +69,8 @@ export async function prepareUndelete(
     encrypted: await checkEncrypted(lost, ports),
     objects: lost.filter(({ key, content }) => isRegistryKey(key, content)).length,
     marked: lost.filter(isMarkedObject).map(({ key }) => keyText(toBytes(key))),
-  });
+  };
+  return planUndelete(facts, createUndeleteStep(ports, keys, evidence));
 }
 
 /** Only this host's configuration is known to belong to the cluster. A given configuration may belong to a backup. */

@@ -83,7 +83,7 @@ export const undoText = (plan: MaintenancePlan, view: PlanView): string =>
 export function earlyUndoText(plan: MaintenancePlan, view: PlanView): string {
   const undo = 'Use this command if the run is killed. A run that ends prints its final undo command.';
   const isBatched = plan.steps.some((step) => step.kind === 'change-keys' && step.isBatched);
-  return isBatched ? undoText({ ...openUndo(plan), undo }, view) : '';
+  return isBatched && plan.undoable !== undefined ? undoText({ ...openUndo(plan), undo }, view) : '';
 }
 
 const formatPlan = (plan: MaintenancePlan, sections: readonly PlanSection[], view: PlanView): string =>

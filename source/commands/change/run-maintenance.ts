@@ -302,7 +302,8 @@ function createPorts(client: EtcdClient, io: CommandIo, readHost: ReadHost | und
   return {
     client,
     readHost,
-    collect: () => probeCluster({ client, readHost, nowMs: io.now }),
+    collect: (silentEndpoints?: readonly string[]) =>
+      probeCluster({ client, readHost, nowMs: io.now, silentEndpoints }),
     audit: openAuditLog(auditPath(io.env, userHome()), machineFiles),
     actor: machineActor(io.env),
     rememberSnapshot: async (clusterId: bigint, path: string) =>

@@ -373,9 +373,7 @@ function endRun(state: ActionsState, result: RunResult, load: JudgedLoad | undef
     return step({ ...state, dialog }, [], [{ type: 'refresh-members' }]);
   }
   if (!isWrite(before.plan)) {
-    const changesKeys = before.plan.steps.some(
-      ({ kind }) => kind === 'change-keys' || kind === 'restore-keys',
-    );
+    const changesKeys = before.plan.steps.some(({ kind }) => kind === 'change-keys');
     const endsMarks =
       before.request?.action === 'delete' && before.request.marks && result.outcome === 'done';
     return step(

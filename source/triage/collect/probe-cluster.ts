@@ -35,7 +35,8 @@ export async function probeCluster(
   // The first probe always needs this host's files, so it reads them while it waits for the cluster.
   const report = previous === undefined ? readHost?.() : undefined;
   report?.catch(() => undefined);
-  const collect = () => collectEvidence(client, previous, () => ports.nowMs(), ports.signal, isFresh);
+  const collect = () =>
+    collectEvidence(client, previous, () => ports.nowMs(), ports.signal, isFresh, ports.silentEndpoints);
   const probed = await collect();
   const kept = isFresh ? undefined : previous;
   const readFirst = report === undefined ? readHost : () => report;

@@ -9,7 +9,11 @@ export interface ProbePorts<Client = EtcdClient> {
   readonly signal?: AbortSignal | undefined;
   /** Wall time in milliseconds. */
   nowMs(): number;
+  /** Endpoints that have timed out a moment ago. They get only a short time for their status. */
+  readonly silentEndpoints?: readonly string[] | undefined;
 }
+
+const silentTimeoutMs = 250;
 
 /** Returns a signal that aborts after `responseTimeoutMs`, for calls that have no timeout option. */
 export const createTimeoutSignal = ({ client, signal }: ProbePorts): AbortSignal =>
@@ -20,11 +24,12 @@ export const createTimeoutSignal = ({ client, signal }: ProbePorts): AbortSignal
 
 /** Asks the member at `endpoint` for its status, whichever cluster it belongs to. */
 export async function requestStatus(
-  { client, nowMs, signal }: ProbePorts,
+  { client, nowMs, signal, silentEndpoints }: ProbePorts,
   endpoint: string,
 ): Promise<ProbeResult<MemberStatus>> {
   const sentMs = nowMs();
-  const options = { endpoint, timeoutMs: responseTimeoutMs(client), anyCluster: true, signal };
+  const timeoutMs = silentEndpoints?.includes(endpoint) ? silentTimeoutMs : responseTimeoutMs(client);
+  const options = { endpoint, timeoutMs, anyCluster: true, signal };
   const result = await captureResult(client.maintenance.status(options));
   if (!result.known) {
     // A status needs no leader, so the member runs, and only the login has failed.

@@ -42,6 +42,7 @@ import { pastBackupsFlag } from '../../shared/past.js';
 import { withProgress } from '../../shared/progress.js';
 import { withTimelinePorts } from '../../shared/timeline.js';
 import { leaseFlags, parseLeaseFlags } from '../lease-flags.js';
+import { withKeysPorts } from '../many-keys.js';
 import { confirmAndRunPlan } from '../run-maintenance.js';
 import { findIncident, formatChoices, listIncidents } from './incidents.js';
 import { resolveKeyOperand, type UndeleteInvocation } from './key-operand.js';
@@ -328,16 +329,9 @@ async function writeKeys(
     drops: parseLeaseFlags(flags),
     isFromFile: flags.has(fileFlag.name),
   };
-  const planned = await prepareUndelete(
-    {
-      client,
-      signal: io.signal,
-      nowMs: io.now,
-      openKeyring: target.openKeyring,
-    },
-    deletion,
-    options,
-    target.contextName,
+  const { openKeyring, contextName } = target;
+  const planned = await withKeysPorts(client, target, io, (ports) =>
+    prepareUndelete({ ...ports, openKeyring }, deletion, options, contextName),
   );
   const code = await confirmAndRunPlan(client, planned, target, invocation);
   return code || ((deletion.log ?? deletion.noLog) === undefined ? 0 : chooseSearchCode(deletion));

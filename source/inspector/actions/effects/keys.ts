@@ -15,7 +15,6 @@ import { countDeletion, manyKeys, planDeletion } from '../../../actions/keys/del
 import { exportKeys } from '../../../actions/keys/export-keys.js';
 import type { KeysPorts } from '../../../actions/keys/read-keys.js';
 import { prepareTransfer } from '../../../actions/keys/transfer-plan.js';
-import { readAuditLog } from '../../../actions/plans/audit-file.js';
 import { type PlanResult, refusePlan } from '../../../actions/plans/plan.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
@@ -25,10 +24,8 @@ import { writeUserFile } from '../../../etcd/files/user-file.js';
 import { GapTally } from '../../../keyspace/history/log/gap-tally.js';
 import { describeValue } from '../../../kubernetes/codec/describe.js';
 import { objectYaml } from '../../../kubernetes/codec/object-text.js';
-import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { renderForCaller } from '../../../messages/caller.js';
 import { checkPlanned } from '../../effects/check-planned.js';
-import { findAuditLog } from '../../effects/find-audit-log.js';
 import { getSessionPast } from '../../effects/past.js';
 import type { Services } from '../../effects/services.js';
 import { resolveSnapshotPath, resolveUserPath } from '../../effects/user-path.js';
@@ -36,7 +33,7 @@ import { noSnapshot } from '../choose.js';
 import { canSaveYaml, type KeysRequest, readKeyAnswer } from '../keys-form.js';
 import type { ActionsEffect, ActionsEvent } from '../state.js';
 import { planImport } from './import.js';
-import { getStoredReads } from './stored-reads.js';
+import { createKeysPorts } from './keys-ports.js';
 
 type PlanKeys = Extract<ActionsEffect, { type: 'plan-keys' }>;
 
@@ -58,7 +55,7 @@ export async function planKeys(
   };
   try {
     const planned = await checkPlanned(async () => {
-      const result = await perform(effect, { ...createPorts(services), signal, onProgress }, services);
+      const result = await perform(effect, { ...createKeysPorts(services), signal, onProgress }, services);
       return 'type' in result ? ({ kind: 'event', event: result } as const) : result;
     }, services);
     const event = planned.kind === 'event' ? planned.event : toEvent(planned, effect.form.request);
@@ -69,19 +66,6 @@ export async function planKeys(
       dispatch({ type: 'keys-refused', problem: safeText(explainError(error)) });
     }
   }
-}
-
-function createPorts(services: Services, client = services.client): KeysPorts {
-  const { readHost, registryRoot } = services;
-  return {
-    client,
-    readHost,
-    registryRoots: likelyRoots(registryRoot),
-    reads: getStoredReads(services, client),
-    nowMs: () => services.nowMs(),
-    pause: (ms) => new Promise((done) => services.after(ms, done)),
-    readAuditLog: () => readAuditLog(findAuditLog(services)),
-  };
 }
 
 function toEvent(planned: PlanResult, { action, key, isPrefix, marks }: KeysRequest): ActionsEvent {
@@ -161,7 +145,7 @@ function selectRequested({ key, isPrefix, marks }: KeysRequest): KeySet {
 export function createUndoPorts(services: Services) {
   const gaps = new GapTally();
   const client = getSessionPast(services).createClient({ onGaps: (found) => gaps.add(found) });
-  return { ...createPorts(services, client), past: client.past, gaps };
+  return { ...createKeysPorts(services, client), past: client.past, gaps };
 }
 
 function convertToYaml(stored: Uint8Array): Uint8Array {

@@ -247,7 +247,7 @@ function createPorts(services: Services): MaintenancePorts {
     client: services.client,
     readHost: services.readHost,
     commandFlags: services.commandFlags ?? noCommandFlags,
-    collect: () => collectHostEvidence(services),
+    collect: (silentEndpoints) => collectHostEvidence({ ...services, silentEndpoints }),
     audit: openAuditLog(findAuditLog(services), machineFiles),
     actor: machineActor(environment),
     rememberSnapshot: (clusterId, path) => rememberSnapshot(environment, clusterId, path),

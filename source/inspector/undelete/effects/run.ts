@@ -12,6 +12,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { writeCallerFile } from '../../../etcd/files/caller-file.js';
 import { isAbridged } from '../../../keyspace/history/timeline/incidents/incident.js';
 import { findSudo } from '../../../local/find-sudo.js';
+import { createKeysPorts } from '../../actions/effects/keys-ports.js';
 import { checkPlanned } from '../../effects/check-planned.js';
 import type { Services } from '../../effects/services.js';
 import { resolveUserPath } from '../../effects/user-path.js';
@@ -148,7 +149,9 @@ async function planKeys(
   dispatch: Dispatch,
 ): Promise<void> {
   try {
-    const prepare = () => prepareUndelete(services, deletion, options, contextName);
+    const { openKeyring, signal } = services;
+    const ports = { ...createKeysPorts(services), openKeyring, signal };
+    const prepare = () => prepareUndelete(ports, deletion, options, contextName);
     dispatch({ type: 'planned', planned: await checkPlanned(prepare, services) });
   } catch (error) {
     dispatch({ type: 'planned', planned: { kind: 'refused', reason: safeText(explainError(error)) } });

@@ -41,8 +41,9 @@ export async function collectEvidence(
   nowMs: () => number,
   signal?: AbortSignal,
   rereadsCertificates = false,
+  silentEndpoints?: readonly string[],
 ): Promise<ClusterEvidence> {
-  const context: ProbeContext = { client, previous, nowMs, signal, rereadsCertificates };
+  const context: ProbeContext = { client, previous, nowMs, signal, rereadsCertificates, silentEndpoints };
   const probedAtMs = nowMs();
   const reading = captureResult(readWithQuorum(context));
   const list = await listMembers(context);

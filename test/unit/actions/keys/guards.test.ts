@@ -17,7 +17,10 @@ import type { KeysPorts } from '../../../../source/actions/keys/read-keys.js';
 import { prepareTransfer, type TransferRequest } from '../../../../source/actions/keys/transfer-plan.js';
 import { draftTxn } from '../../../../source/actions/keys/txn-plan.js';
 import type { PlanResult } from '../../../../source/actions/plans/plan.js';
-import { restoreKeys } from '../../../../source/actions/plans/restore-keys-step.js';
+import { planUndelete } from '../../../../source/actions/plans/undelete-plan.js';
+import { createUndeleteStep } from '../../../../source/actions/keys/undelete-step.js';
+import { listLoggedChanges } from '../../../../source/actions/keys/earlier-runs.js';
+import { readFile } from 'node:fs/promises';
 import { type MaintenancePorts, type RunResult, runPlan } from '../../../../source/actions/plans/run.js';
 import { acceptsShortConfirmation } from '../../../../source/actions/plans/short-confirmation.js';
 import { collectPlanEvidence } from '../../../../source/actions/prepare/prepare-plan.js';
@@ -100,6 +103,21 @@ class Cluster {
       bypasses,
     } as const;
     return prepareImport(this.createPorts(), request, 'test');
+  }
+
+  /** Plans to give each key the value `old`, and its lease. */
+  async planUndelete(leases: Readonly<Record<string, bigint>>): Promise<PlanResult> {
+    const ports = this.createPorts();
+    const keys = Object.entries(leases).map(([key, lease]) => ({ key, value: toBytes('old'), lease, deletedAt: 1 }));
+    const evidence = await collectPlanEvidence(ports);
+    const none = { leaseChecks: [], marked: [], terminating: [], objects: 0, again: 0, doubtful: 0 };
+    const encrypted = { unchecked: [], unreadable: [] };
+    const facts = { ...none, encrypted, evidence, contextName: 'test', keys, revision: undefined };
+    return planUndelete(facts, createUndeleteStep(ports, keys, evidence));
+  }
+
+  readAuditLog(): Promise<string> {
+    return readFile(this.#runPorts.audit.path, 'utf8');
   }
 
   async run(planned: PlanResult | WritePlanResult): Promise<RunResult['outcome']> {
@@ -251,10 +269,34 @@ const cases: Readonly<Record<string, (cluster: Cluster, t: TestContext) => Promi
   },
 
   'undelete keeps each key that exists again, and restores the others': async (cluster) => {
-    const keys = ['/1', '/2', '/3'].map((key) => ({ key: toBytes(key), value: toBytes('old'), lease: 0n }));
+    const planned = await cluster.planUndelete({ '/1': 0n, '/2': 0n, '/3': 0n });
     await cluster.put({ '/2': 'theirs' });
-    await restoreKeys({ kind: 'restore-keys', keys }, cluster.client);
+    assert.equal(await cluster.run(planned), 'done');
     assert.deepEqual(await cluster.read(), { '/1': 'old', '/2': 'theirs', '/3': 'old' });
+  },
+
+  'undelete restores the other keys if a lease ends after the plan': async (cluster) => {
+    const { id } = await cluster.client.lease.grant({ ttl: 600 });
+    const planned = await cluster.planUndelete({ '/ended': id + 1n, '/leased': id, '/plain': 0n });
+    assert.equal(await cluster.run(planned), 'done');
+    assert.deepEqual(await cluster.read(), { '/leased': 'old', '/plain': 'old' });
+    assert.match(await cluster.readAuditLog(), /because the lease has ended: 1 key, such as \/ended/u);
+  },
+
+  'a large undelete is one step, and the audit log names each key that it has created': async (cluster) => {
+    const keys = Array.from({ length: 450 }, (_, index) => `/many/${1_000 + index}`);
+    const planned = await cluster.planUndelete(Object.fromEntries(keys.map((key) => [key, 0n])));
+    assert.ok(planned.kind === 'plan');
+    assert.equal(planned.plan.steps.length, 1);
+    await cluster.put({ '/many/1234': 'old' });
+    const { length } = await cluster.readAuditLog();
+    assert.equal(await cluster.run(planned), 'done');
+    const log = (await cluster.readAuditLog()).slice(length);
+    assert.deepEqual(
+      Array.from(log.matchAll(/"restore-keys".*"keys":"([^"]*)"/gu), ([, names = '']) => names.split(' ')).flat(),
+      keys.filter((key) => key !== '/many/1234'),
+    );
+    assert.equal(listLoggedChanges(log, planned.plan.clusterId).length, 1);
   },
 };
 

@@ -4,6 +4,8 @@ import { setImmediate } from 'node:timers/promises';
 import { AuditError } from '../../../../source/actions/plans/audit.js';
 import { planCompact } from '../../../../source/actions/plans/compact-plan.js';
 import { planDefragment } from '../../../../source/actions/plans/defragment-plan.js';
+import { type ClusterEffect, createKeys } from '../../../../source/actions/plans/effects/effect.js';
+import { noWrites } from '../../../../source/actions/plans/effects/write-volume.js';
 import type { MaintenancePlan, PlanResult, PlanStep } from '../../../../source/actions/plans/plan.js';
 import { planReplacement } from '../../../../source/actions/plans/replacement-plan.js';
 import { type RunEvent, runPlan } from '../../../../source/actions/plans/run.js';
@@ -343,7 +345,6 @@ test('read-only ports refuse every kind of step but a snapshot, before any reque
     'revoke-leases': true,
     request: true,
     write: true,
-    'restore-keys': true,
     'change-keys': true,
     'copy-keys': true,
     'load-test': true,
@@ -412,4 +413,30 @@ test('the freed space counts what the test write has added to the files', async 
   const result = await runPlan({ ...base, action: 'reclaim', steps }, ports, never, ignore);
   assert.match(result.steps[0]?.message ?? '', /freed 252 MB$/u);
   assert.equal(result.message, 'done: freed 240 MB on 1 member (252 MB minus the growth during the run)');
+});
+
+test('only a change of keys waits briefly for a member that its plan has just waited for', async () => {
+  const silent = silentMember(3, 'timeout');
+  const degraded = clusterOf([memberOf(1), memberOf(2), silent]);
+  const leaderless = clusterOf([memberOf(1), silentMember(2), silent], {
+    quorumRead: { known: false, why: { reason: 'timeout', message: 'no response' } },
+  });
+  const listBrief = async (effect: ClusterEffect, waitMs: number, first = degraded) => {
+    const ports = fakePorts({ probes: [first, degraded] });
+    const brief: unknown[] = [];
+    const collect = (endpoints?: readonly string[]) => {
+      brief.push(endpoints);
+      return ports.collect();
+    };
+    const perform = async () => ({ outcome: 'done', message: '' }) as const;
+    const steps = [{ kind: 'request', action: 'txn', effects: [effect], perform }] as const;
+    const plan = { ...defragmentPlan(three(1)), evidence: degraded, steps, planAgain: undefined };
+    await ports.pause(waitMs);
+    assert.equal((await runPlan(plan, { ...ports, collect }, never, ignore)).outcome, 'done');
+    return brief;
+  };
+  assert.deepEqual(await listBrief(createKeys(noWrites), 0), [[silent.endpoint]]);
+  assert.deepEqual(await listBrief(createKeys(noWrites), 0, leaderless), [[silent.endpoint], []]);
+  assert.deepEqual(await listBrief(createKeys(noWrites), 60_000), [[]]);
+  assert.deepEqual(await listBrief({ kind: 'proposes' }, 0), [[]]);
 });

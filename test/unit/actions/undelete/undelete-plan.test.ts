@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { KeysStep } from '../../../../source/actions/plans/plan.js';
 import { planUndelete, type UndeleteFacts } from '../../../../source/actions/plans/undelete-plan.js';
 import { clusterOf, membersOf } from '../../../support/triage/cluster-evidence.js';
 import { assertRefusals } from '../plans/assert-refusals.js';
@@ -7,20 +8,23 @@ import { assertRefusals } from '../plans/assert-refusals.js';
 const key = '/registry/secrets/shop/database';
 
 function check(change: Partial<UndeleteFacts>) {
-  const planned = planUndelete({
-    evidence: clusterOf(membersOf(3)),
-    contextName: 'prod',
-    keys: [{ key: Buffer.from(key), value: Buffer.from('value'), lease: 0n, deletedAt: 9 }],
-    leaseChecks: [],
-    revision: 8,
-    objects: 1,
-    marked: [],
-    encrypted: { unchecked: [], unreadable: [] },
-    terminating: [],
-    again: 0,
-    doubtful: 0,
-    ...change,
-  });
+  const planned = planUndelete(
+    {
+      evidence: clusterOf(membersOf(3)),
+      contextName: 'prod',
+      keys: [{ key, value: Buffer.from('value'), lease: 0n, deletedAt: 9 }],
+      leaseChecks: [],
+      revision: 8,
+      objects: 1,
+      marked: [],
+      encrypted: { unchecked: [], unreadable: [] },
+      terminating: [],
+      again: 0,
+      doubtful: 0,
+      ...change,
+    },
+    {} as KeysStep,
+  );
   assert.ok(planned.kind === 'plan', planned.kind);
   return planned.plan.checks;
 }
