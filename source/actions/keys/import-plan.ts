@@ -17,7 +17,7 @@ import { chooseByLease, type DroppedLeases, type LeasedKey } from './former-leas
 import type { KeyFile } from './key-file.js';
 import { KeyGuard } from './key-guard.js';
 import { KeyReader } from './key-reader.js';
-import { type ComparedPut, compareWithTargets, listNeededPuts, PutTally } from './put-tally.js';
+import { type ComparedPut, compareWithTargets, PutTally } from './put-tally.js';
 import type { KeysPorts } from './read-keys.js';
 import type { PlannedChange } from './undo-plan.js';
 
@@ -48,7 +48,7 @@ export async function prepareImport(
       ...(overwrites ? ['--overwrite'] : []),
       ...listBypassFlag(bypasses),
     );
-  const { puts, leftOut, checks } = await chooseByLease(ports, file.puts, {
+  const { puts, leftOut, checks } = await chooseByLease(ports, file.keys, {
     override: repeat(true, request.overwrites),
     drops,
     findLeased: (some) => findLeasedKeys(ports, some),
@@ -62,12 +62,14 @@ export async function prepareImport(
     { signal: ports.signal },
   );
   const revision = header?.revision ?? 0;
-  const pages = [puts.map((put) => ({ put }))];
   const [tally, guard] = [new PutTally(), new KeyGuard(await ports.client.auth.limits())];
   let otherLease: ByteString | undefined;
-  for await (const page of compareWithTargets(ports, pages, revision)) {
+  let encrypted: ByteString | undefined;
+  for await (const page of compareWithTargets(ports, file.listPuts(puts), revision)) {
     for (const compared of page) {
-      guard.add(compared.change.put.key, compared.change.put.value);
+      const { key, value } = compared.change.put;
+      guard.add(key, value);
+      encrypted ??= isEncrypted(value) ? key : undefined;
       tally.add(compared);
       otherLease ??= findOtherLease(compared);
     }
@@ -100,6 +102,11 @@ export async function prepareImport(
     leases: [...tally.leases],
     wayBack: { revision, isOnlyCopy: tally.replaced > 0 },
   };
+  async function* list({ signal }: KeysPorts) {
+    // A file that has changed at the prompt must not be imported in part.
+    await file.verify(signal);
+    yield* tally.selectNeeded(file.listPuts(puts));
+  }
   const command = onExamined('import', operand, ...listBypassFlag(verdict.isKubernetes));
   const { undo, undoCommands } = await describeUndo(ports, evidence.clusterId, work, command);
   return {
@@ -115,14 +122,14 @@ export async function prepareImport(
           : [`Leases that this cluster has are attached: ${formatCount(tally.leased, 'key')}.`]),
       ],
       sameAs: [],
-      checks: [...checks, ...tally.checkChangedLeases(), ...checkFile(file, verdict.isKubernetes)],
+      checks: [...checks, ...tally.checkChangedLeases(), ...checkFile(file, encrypted, verdict.isKubernetes)],
       undo: message`${undo} It needs the same ${operand === '-' ? 'input' : 'file'} again.`,
       undoCommands,
       undoable: { revision, change: 'import', path: request.name },
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
       evidence,
-      steps: [createKeysStep({ ...work, list: (running) => listNeededPuts(running, pages) }, ports)],
+      steps: [createKeysStep({ ...work, list }, ports)],
       preview: tally.preview(),
     },
   };
@@ -148,19 +155,22 @@ const findOtherLease = ({ change: { put }, found }: ComparedPut): ByteString | u
 
 const nameFile = (name: string): string => (name === '-' ? 'standard input' : safeText(name));
 
-export const recallImport = ({ puts }: KeyFile, name: string): PlannedChange => ({
+export const recallImport = (file: KeyFile, name: string): PlannedChange => ({
   identity: { change: 'import', file: nameFile(name) },
-  parts: puts.map(({ key }) => selectKey(key)),
-  list: () => [puts.map((put) => ({ put }))],
+  parts: file.keys.map(({ key }) => selectKey(key)),
+  list: () => file.listPuts(file.keys),
 });
 
-function checkFile({ puts, isPartial }: KeyFile, isKubernetes: boolean): readonly PlanCheck[] {
-  const encrypted = puts.find(({ value }) => isEncrypted(value));
+function checkFile(
+  { isPartial }: KeyFile,
+  encrypted: ByteString | undefined,
+  isKubernetes: boolean,
+): readonly PlanCheck[] {
   const cautions = [
     isPartial && 'the file has fewer keys than it counts: it was saved with --limit, or edited',
     isKubernetes && 'this bypasses the API server: nothing validates or converts the values',
     encrypted !== undefined &&
-      `the API server must have the keys of encrypted values such as ${nameKey(encrypted.key)}: a single value that it cannot decrypt makes every list request for that kind fail`,
+      `the API server must have the keys of encrypted values such as ${nameKey(encrypted)}: a single value that it cannot decrypt makes every list request for that kind fail`,
   ];
   return cautions.flatMap((text) => (text === false ? [] : [cautionCheck(text)]));
 }

@@ -1,18 +1,23 @@
 /** The file of `export` and `import`. It is the JSON of `etcdctl get -w json`, here with one key a line. */
 
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { exactUtf8OfFile } from '../../../node-core/shared/text-file.js';
 import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { JsonReader, type JsonScalar, nameField } from '../../base/text/json-reader.js';
+import { formatCount } from '../../base/text/quantities.js';
 import type { ScannedKey } from '../../keyspace/search/key-scan.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
 import { nameKey } from '../edit/selection.js';
-import type { KeyPut } from './key-change.js';
+import type { LeasedKey } from './former-leases.js';
+import { LargeFile } from './large-file.js';
+import type { PutChange } from './put-tally.js';
+import type { KeysPorts } from './read-keys.js';
 
-/** An import holds its file in memory. */
+/** An import holds the names of all keys in memory, and all bytes of a pipe. */
 export const keyFileBytesMax = 500_000_000;
 
 const toBase64 = (bytes: Uint8Array): string => bufferOf(bytes).toString('base64');
@@ -28,8 +33,19 @@ export function formatFileKey(kv: ScannedKey, index: number): string {
 
 export const formatFileEnd = (count: number): string => `\n],"count":${count}}\n`;
 
+/** A key of a file. Its value stays in the file until it is needed. */
+interface FileKey extends LeasedKey {
+  /** The offset of the value's string. Undefined for an entry without a value. */
+  readonly valueOffset: number | undefined;
+  readonly isBase64: boolean;
+}
+
 export interface KeyFile {
-  readonly puts: readonly KeyPut[];
+  readonly keys: readonly FileKey[];
+  /** Reads the values in bounded pages. @throws CheckFailure if the file has changed */
+  listPuts(keys: readonly FileKey[]): Iterable<readonly PutChange[]>;
+  /** @throws CheckFailure if the file has changed */
+  verify(signal: AbortSignal | undefined): Promise<void>;
   /** True if the response had a limit, and lacks keys of its range. */
   readonly isPartial: boolean;
 }
@@ -37,7 +53,14 @@ export interface KeyFile {
 /** An entry of `kvs`. */
 interface Entry {
   readonly offset: number;
-  readonly fields: { readonly name: string; readonly value: JsonScalar; readonly offset: number }[];
+  readonly fields: Field[];
+}
+
+interface Field {
+  readonly name: string;
+  readonly value: JsonScalar;
+  readonly offset: number;
+  readonly valueOffset: number;
 }
 
 const rootFields = ['header', 'kvs', 'count', 'more', 'revision', 'history'];
@@ -56,85 +79,129 @@ const getFields = [
 const expected = 'import reads the output of export, and of get -w json by etcdctl or etcdscope';
 
 const findField = ({ fields }: Entry, name: string) => fields.find((field) => field.name === name);
-const hasValue = ({ fields }: Entry): boolean => fields.some(({ name }) => name.startsWith('value'));
+
+type ReadOptions = Pick<KeysPorts, 'signal' | 'onProgress'> & { readonly allowsEmpty?: boolean };
+
+/** The work between two turns of the event loop, and the size of a page of puts. */
+const page = { keys: 1_000, bytes: 2_000_000 } as const;
 
 /**
  * Reads the JSON of etcdctl, which has a `header` and base64, or the JSON of our `get`, which has text.
  * @throws ExpectedError with a clause about the file. It never quotes a value.
  */
-export function parseKeyFile(bytes: Uint8Array, allowsEmpty = false): KeyFile {
-  const reader = new JsonReader(exactUtf8OfFile(bytes));
-  const { root, offsets, bare } = readRoot(reader);
-  const isBase64 = root.has('header');
-  if (!isBase64 && !root.has('revision')) {
-    throw new ExpectedError(`it has neither "header" nor "revision"; ${expected}`);
-  }
-  const seen = new Set<ByteString>();
-  const puts = offsets.map((offset) => {
-    reader.seek(offset);
-    const entry = readEntry(reader);
-    const put = parseEntry(entry, isBase64, reader);
-    return seen.size === seen.add(put.key).size
-      ? reader.refuse(`the key ${nameKey(put.key)} occurs twice; remove one of them`, entry.offset)
-      : put;
-  });
-  const lacksValue = !allowsEmpty && bare.length > 0;
+export async function parseKeyFile(
+  source: Uint8Array | LargeFile,
+  options: ReadOptions = {},
+): Promise<KeyFile> {
+  const reader = new JsonReader(source instanceof LargeFile ? source : exactUtf8OfFile(source));
+  const { root, keys } = await readRoot(reader, options);
   // etcdctl leaves out empty values, so only their absence everywhere shows --keys-only.
-  if (lacksValue && bare.length === puts.length) {
+  if (
+    options.allowsEmpty !== true &&
+    keys.length > 0 &&
+    keys.every(({ valueOffset }) => valueOffset === undefined)
+  ) {
     throw new ExpectedError(
       renderForCaller(
         message`it has keys without any value, as --keys-only prints them; save it again with values, or if all are empty, use ${onExamined('import', 'FILE', '--empty-values')}`,
       ),
     );
   }
-  if (lacksValue && !isBase64) {
-    reader.refuse('the entry has no value; for an empty one, write "value":""', bare[0]);
+  if (options.allowsEmpty !== true && !root.fields.has('header') && root.firstBare !== undefined) {
+    reader.refuse('the entry has no value; for an empty one, write "value":""', root.firstBare);
   }
-  return { puts, isPartial: root.get('more') === true || Number(root.get('count')) > puts.length };
+  return {
+    keys,
+    isPartial: root.fields.get('more') === true || Number(root.fields.get('count')) > keys.length,
+    listPuts: (some) => listPuts(reader, some),
+    verify: async (signal) => (source instanceof LargeFile ? source.verify(signal) : undefined),
+  };
+}
+
+function* listPuts(reader: JsonReader, keys: readonly FileKey[]): Generator<readonly PutChange[]> {
+  let [puts, bytes]: [PutChange[], number] = [[], 0];
+  for (const { key, lease, valueOffset, isBase64 } of keys) {
+    reader.seek(valueOffset ?? 0);
+    const text = valueOffset === undefined ? '' : String(reader.readValue());
+    puts.push({ put: { key, value: Buffer.from(text, isBase64 ? 'base64' : 'utf8'), lease } });
+    bytes += text.length;
+    if (puts.length === page.keys || bytes >= page.bytes) {
+      yield puts;
+      [puts, bytes] = [[], 0];
+    }
+  }
+  yield puts;
 }
 
 function readEntry(reader: JsonReader): Entry {
   const entry: Entry = { offset: reader.offset, fields: [] };
-  reader.readObject((name, offset) => entry.fields.push({ name, offset, value: reader.readValue() }));
+  for (const [name, offset] of reader.listFields()) {
+    entry.fields.push({ name, offset, valueOffset: reader.offset, value: reader.readValue() });
+  }
   return entry;
 }
 
-/**
- * Keeps only the offsets of the entries, and in `bare` of the entries without a value. They are read again later, because
- * the header, which decides their format, may be last.
- */
-function readRoot(reader: JsonReader) {
+/** Visits the entries of `kvs`, and returns to the event loop after each page. */
+async function visitEntries(reader: JsonReader, options: ReadOptions, visit?: (entry: Entry) => void) {
+  let [count, pageOffset] = [0, reader.offset];
+  for (const offset of reader.listItems()) {
+    const entry = readEntry(reader);
+    visit?.(entry);
+    count += 1;
+    if (count % page.keys === 0 || offset - pageOffset >= page.bytes) {
+      pageOffset = offset;
+      options.onProgress?.(`read ${formatCount(count, 'key')}`);
+      await nextTurn();
+      options.signal?.throwIfAborted();
+    }
+  }
+}
+
+async function readRoot(reader: JsonReader, options: ReadOptions) {
   if (reader.peek() !== '{') {
     throw new ExpectedError(`it is ${reader.peek() === '' ? 'empty' : 'not a JSON object'}; ${expected}`);
   }
-  const root = new Map<string, JsonScalar>();
-  const offsets: number[] = [];
-  const bare: number[] = [];
-  const noteEntry = (): void => {
-    const entry = readEntry(reader);
-    offsets.push(entry.offset);
-    if (!hasValue(entry)) {
-      bare.push(entry.offset);
+  const root: { readonly fields: Map<string, JsonScalar>; firstBare?: number } = { fields: new Map() };
+  const keys = new Map<ByteString, FileKey>();
+  const addEntry = (entry: Entry): void => {
+    const parsed = parseEntry(entry, root.fields.has('header'), reader);
+    if (keys.size === keys.set(parsed.key, parsed).size) {
+      reader.refuse(`the key ${nameKey(parsed.key)} occurs twice; remove one of them`, entry.offset);
+    }
+    if (parsed.valueOffset === undefined) {
+      root.firstBare ??= entry.offset;
     }
   };
-  reader.readObject((name, offset) => {
+  // The header decides the format of the entries. If it has not come before them, they are read again.
+  let postponedOffset: number | undefined;
+  for (const [name, offset] of reader.listFields()) {
     if (!rootFields.includes(name)) {
       reader.refuse(`unknown ${nameField(name)}; ${expected}`, offset);
     } else if (name === 'header' && reader.peek() !== '{') {
       reader.refuse(`the header is not an object; ${expected}`);
-    } else if (name === 'kvs') {
-      reader.readArray(noteEntry);
+    } else if (name !== 'kvs') {
+      root.fields.set(name, reader.readValue());
+    } else if (root.fields.has('header')) {
+      await visitEntries(reader, options, addEntry);
     } else {
-      root.set(name, reader.readValue());
+      postponedOffset = reader.offset;
+      await visitEntries(reader, options);
     }
-  });
+  }
   if (reader.peek() !== '') {
     reader.refuse('more text follows the JSON; remove it, or import it as a file of its own');
   }
-  return { root, offsets, bare };
+  if (!root.fields.has('header') && !root.fields.has('revision')) {
+    throw new ExpectedError(`it has neither "header" nor "revision"; ${expected}`);
+  }
+  if (postponedOffset !== undefined) {
+    reader.seek(postponedOffset);
+    await visitEntries(reader, options, addEntry);
+  }
+  return { root, keys: [...keys.values()] };
 }
 
-function parseEntry(entry: Entry, isBase64: boolean, reader: JsonReader): KeyPut {
+function parseEntry(entry: Entry, isBase64: boolean, reader: JsonReader): FileKey {
   if (findField(entry, 'masked')?.value === true) {
     reader.refuse('the entry is a masked secret; save the file again with export', entry.offset);
   }
@@ -143,12 +210,16 @@ function parseEntry(entry: Entry, isBase64: boolean, reader: JsonReader): KeyPut
   if (unknown !== undefined) {
     reader.refuse(`unknown ${nameField(unknown.name)}; use one of ${known.join(', ')}`, unknown.offset);
   }
+  const key =
+    fromBytes(parseBytes(entry, 'key', isBase64, reader)) ||
+    reader.refuse('the entry has no key; add one', entry.offset);
+  parseBytes(entry, 'value', isBase64, reader);
+  const encoded = findField(entry, 'valueBase64');
   return {
-    key:
-      fromBytes(parseBytes(entry, 'key', isBase64, reader)) ||
-      reader.refuse('the entry has no key; add one', entry.offset),
-    value: parseBytes(entry, 'value', isBase64, reader),
+    key,
     lease: parseLease(entry, isBase64, reader),
+    valueOffset: (encoded ?? findField(entry, 'value'))?.valueOffset,
+    isBase64: isBase64 || encoded !== undefined,
   };
 }
 
@@ -174,7 +245,10 @@ function parseBytes(entry: Entry, name: 'key' | 'value', isBase64: boolean, read
 
 function parseLease(entry: Entry, isDecimal: boolean, reader: JsonReader): bigint {
   const { value = null, offset } = findField(entry, 'lease') ?? {};
-  const text = String(value ?? 0);
+  if (value === null) {
+    return 0n;
+  }
+  const text = String(value);
   if (typeof value === 'number' || !(isDecimal ? /^-?\d{1,19}$/u : /^[0-9a-f]{1,16}$/iu).test(text)) {
     reader.refuse(
       `the lease is not a ${isDecimal ? 'decimal' : 'hexadecimal'} id; correct or remove it`,

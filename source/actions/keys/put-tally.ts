@@ -15,6 +15,8 @@ import type { KeysPorts } from './read-keys.js';
 
 export type PutChange = KeyChange & { readonly put: KeyPut };
 
+type PutPages = AsyncIterable<readonly PutChange[]> | Iterable<readonly PutChange[]>;
+
 /** A put, and the key that it would replace. */
 export interface ComparedPut {
   readonly change: PutChange;
@@ -26,7 +28,7 @@ const isNeedless = ({ change, found }: ComparedPut): boolean => isSameContent(fo
 /** Reads the keys that the puts would write. @param revision 0 for the newest */
 export async function* compareWithTargets(
   ports: KeysPorts,
-  pages: AsyncIterable<readonly PutChange[]> | Iterable<readonly PutChange[]>,
+  pages: PutPages,
   revision: number,
 ): AsyncGenerator<readonly ComparedPut[]> {
   const reader = new KeyReader(ports);
@@ -34,16 +36,6 @@ export async function* compareWithTargets(
     for await (const part of reader.read(page, ({ put }) => [put.key, revision])) {
       yield part.map(([change, found]) => ({ change, found }));
     }
-  }
-}
-
-/** Leaves out the puts that would change neither a value nor a lease. That is how a copy or an import resumes. */
-export async function* listNeededPuts(
-  ports: KeysPorts,
-  pages: Parameters<typeof compareWithTargets>[1],
-): AsyncGenerator<readonly KeyChange[]> {
-  for await (const compared of compareWithTargets(ports, pages, 0)) {
-    yield compared.filter((each) => !isNeedless(each)).map(({ change }) => change);
   }
 }
 
@@ -78,6 +70,8 @@ export class PutTally {
   firstReplaced: ByteString | undefined;
   /** Existing keys that get another lease, or lose theirs. */
   #changedLeases = 0;
+  /** The positions of the puts that would change neither a value nor a lease. */
+  readonly #needless = new Set<number>();
   readonly #removedLines: string[] = [];
   readonly #createdLines: string[] = [];
   readonly #replacedParts: PreviewPart[] = [];
@@ -94,6 +88,7 @@ export class PutTally {
       this.volume = addVolumes(this.volume, measureChange(change));
     }
     if (isNeedless(compared)) {
+      this.#needless.add(this.total);
       this.same += 1;
       return;
     }
@@ -115,6 +110,18 @@ export class PutTally {
         ...(found.lease === lease ? [] : [`    ${nameLease(found.lease)} → ${nameLease(lease)}`]),
       ];
       this.#replacedParts.push({ lines }, previewReplacement(change, found));
+    }
+  }
+
+  /**
+   * Leaves out the puts that the plan has found needless. That is how a copy or an import resumes.
+   * @param pages the puts that were added, in the same order
+   */
+  async *selectNeeded(pages: PutPages): AsyncGenerator<readonly PutChange[]> {
+    let position = 0;
+    for await (const page of pages) {
+      yield page.filter((_, index) => !this.#needless.has(position + index));
+      position += page.length;
     }
   }
 

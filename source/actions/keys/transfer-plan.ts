@@ -23,7 +23,7 @@ import { type ChangeWork, createKeysStep, describeBatches } from './apply-change
 import { describeUndo } from './describe-undo.js';
 import type { ChangeIdentity } from './earlier-runs.js';
 import { KeyGuard } from './key-guard.js';
-import { compareWithTargets, listNeededPuts, type PutChange, PutTally } from './put-tally.js';
+import { compareWithTargets, type PutChange, PutTally } from './put-tally.js';
 import { countSelected, type KeysPorts, scanSelected } from './read-keys.js';
 import type { PlannedChange } from './undo-plan.js';
 
@@ -222,13 +222,14 @@ export const recallTransfer = (request: TransferRequest, revision: number): Plan
   list: (ports) => listPuts(ports, { ...request, revision }),
 });
 
-function describeWork(transfer: Transfer, count: number, { volume, replaced, leased }: PutTally): ChangeWork {
+function describeWork(transfer: Transfer, count: number, tally: PutTally): ChangeWork {
+  const { volume, replaced, leased } = tally;
   const { change, source, revision } = transfer;
   const wayBack = { revision, isOnlyCopy: replaced > 0, hasNoLease: leased === 0 };
   // Each change checks that its source still has the lease, so a lease that ends holds up no other key.
   const work = { identity: identify(transfer), revision, count, volume, leases: [], wayBack };
   return change === 'copy'
-    ? { ...work, list: (ports) => listNeededPuts(ports, listPuts(ports, transfer)) }
+    ? { ...work, list: (ports) => tally.selectNeeded(listPuts(ports, transfer)) }
     : {
         ...work,
         list: (ports) => listPuts(ports, transfer),

@@ -2,10 +2,12 @@ import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { prepareImport } from '../../actions/keys/import-plan.js';
 import { type KeyFile, keyFileBytesMax, parseKeyFile } from '../../actions/keys/key-file.js';
-import { boundBusyHeap } from '../../base/heap-bounds.js';
+import { LargeFile } from '../../actions/keys/large-file.js';
+import { boundHeap } from '../../base/heap-bounds.js';
 import { byteSize } from '../../base/text/quantities.js';
 import { inputName, readInput } from '../read/decode-input.js';
 import type { Command, CommandIo } from '../shared/command.js';
+import { withProgress } from '../shared/progress.js';
 import { leaseFlags, parseLeaseFlags } from './lease-flags.js';
 import { bypassFlag, withKeysPorts } from './many-keys.js';
 import { gateFlags, planAndRun, showSecretsFlag } from './run-maintenance.js';
@@ -54,9 +56,13 @@ export const importCommand: Command = {
 
 export async function readKeyFile(operand: string, allowsEmpty: boolean, io: CommandIo): Promise<KeyFile> {
   const tooLarge = `it is larger than ${byteSize(keyFileBytesMax)}; export smaller prefixes, or see etcdscope copy --help`;
-  boundBusyHeap();
+  boundHeap();
   try {
-    return parseKeyFile(await readInput(operand, io, { bytes: keyFileBytesMax, tooLarge }), allowsEmpty);
+    return await withProgress(io, async (task) => {
+      const large = operand === '-' ? undefined : await LargeFile.open(operand, keyFileBytesMax, task.signal);
+      const source = large ?? (await readInput(operand, io, { bytes: keyFileBytesMax, tooLarge }));
+      return parseKeyFile(source, { ...task, allowsEmpty });
+    });
   } catch (error) {
     io.signal.throwIfAborted();
     throw new ExpectedError(`${inputName(operand)}: ${errorMessage(error)}`);

@@ -164,7 +164,7 @@ async function importing(keys: Keys, name: string): Promise<Prepare> {
   const text = Buffer.from(JSON.stringify({ header: { revision: 1 }, kvs, count: kvs.length }));
   await writeFile(name, text);
   const request = {
-    file: parseKeyFile(text),
+    file: await parseKeyFile(text),
     name,
     drops: 'none',
     overwrites: true,

@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import test from 'node:test';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { parseKeyFile } from '../../../source/actions/keys/key-file.js';
+import { LargeFile, largeFileBytesMin } from '../../../source/actions/keys/large-file.js';
 import { JsonReader } from '../../../source/base/text/json-reader.js';
+import { emptyFolder } from '../../support/empty-folder.js';
 import { seededRandom, testSeed } from '../../support/seeded-random.js';
 
 const ofGet = (entry: string) => `{"kvs":[\n{"key":"a","value":"x"},\n${entry}\n],"revision":6}`;
@@ -27,8 +31,8 @@ for (const [text, problem] of [
   ['{"header":{},\n"kvs":[],\n"kvs":[]}', /duplicate field "kvs"/u],
   ['{"header":{}}\r\n\r\n{"header":{}}', /more text/u],
 ] as const) {
-  test(`line 3 is refused: ${text.split('\n')[2]}`, () => {
-    assert.throws(
+  test(`line 3 is refused: ${text.split('\n')[2]}`, async () => {
+    await assert.rejects(
       () => parseKeyFile(Buffer.from(text, 'latin1')),
       ({ message }: Error) =>
         /^line 3\b/u.test(message) && problem.test(message) && !message.includes('HUSH'),
@@ -36,21 +40,46 @@ for (const [text, problem] of [
   });
 }
 
-test("etcdctl's omitted value is empty, and its lease keeps 64 bits", () => {
-  const { puts } = parseKeyFile(Buffer.from(ofEtcdctl('{"key":"Yg==","lease":7587869753541234567}')));
+async function readPuts(source: Uint8Array | LargeFile) {
+  const file = await parseKeyFile(source);
+  return [...file.listPuts(file.keys)].flat().map(({ put }) => put);
+}
+
+test('a large file gives its values from the disk, and none that have changed since', async (t) => {
+  const path = join(await emptyFolder(t), 'keys.json');
+  const kvs = ['a', 'b', 'c'].map((key) => ({
+    key,
+    value: `${key}"é\\`.padStart(1_001).repeat(largeFileBytesMin / 3_000),
+  }));
+  const text = JSON.stringify({ revision: 1, kvs });
+  await writeFile(path, text);
+  const large = await LargeFile.open(path, Infinity);
+  assert.ok(large !== undefined);
+  const file = await parseKeyFile(large);
+  const puts = [...file.listPuts(file.keys)].flat();
+  assert.ok(kvs.every(({ value }, index) => value === `${puts[index]?.put.value}`));
+  await writeFile(path, text.replace('b\\"', 'x\\"'));
+  await assert.rejects(file.verify(undefined), /file was changed/u);
+  assert.throws(() => [...file.listPuts(file.keys)], /file was changed/u);
+  await writeFile(path, Buffer.from(text, 'latin1'));
+  assert.equal(await LargeFile.open(path, Infinity), undefined);
+});
+
+test("etcdctl's omitted value is empty, and its lease keeps 64 bits", async () => {
+  const puts = await readPuts(Buffer.from(ofEtcdctl('{"key":"Yg==","lease":7587869753541234567}')));
   assert.deepEqual(puts[1], { key: 'b', value: Buffer.alloc(0), lease: 7587869753541234567n });
 });
 
-test('a replacement character that the file really has is kept, and broken UTF-16 is refused', () => {
+test('a replacement character that the file really has is kept, and broken UTF-16 is refused', async () => {
   const text = `\ufeff${ofGet('{"key":"b","value":"ü\ufffd"}')}`;
   for (const bytes of [
     Buffer.from(text),
     Buffer.from(text, 'utf16le'),
     Buffer.from(text, 'utf16le').swap16(),
   ]) {
-    assert.deepEqual(parseKeyFile(bytes).puts[1]?.value, Buffer.from('ü\ufffd'));
+    assert.deepEqual((await readPuts(bytes))[1]?.value, Buffer.from('ü\ufffd'));
   }
-  assert.throws(
+  await assert.rejects(
     () => parseKeyFile(Buffer.from(text.replace('ü', '\ud800'), 'utf16le')),
     /line 3 is not valid UTF-16/u,
   );
@@ -72,7 +101,12 @@ test('the reader accepts a mutated text exactly if JSON.parse does', () => {
     const text = sample
       .toSpliced(random.below(sample.length), random.below(3), random.pick(['', ...sample]))
       .join('');
-    const reader = new JsonReader(Buffer.from(text));
+    const [bytes, size] = [Buffer.from(text), 1 + random.below(60)];
+    const readAround = (at: number) => {
+      const start = at - (at % size);
+      return { start, bytes: bytes.subarray(start, start + size) };
+    };
+    const reader = new JsonReader({ length: bytes.length, readAround });
     assert.equal(
       succeeds(() => reader.readValue() !== undefined && reader.peek() === ''),
       succeeds(() => JSON.parse(text) !== undefined),

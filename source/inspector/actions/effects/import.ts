@@ -3,6 +3,7 @@ import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { chooseByLease } from '../../../actions/keys/former-leases.js';
 import { findLeasedKeys, prepareImport } from '../../../actions/keys/import-plan.js';
 import { type KeyFile, keyFileBytesMax, parseKeyFile } from '../../../actions/keys/key-file.js';
+import { LargeFile } from '../../../actions/keys/large-file.js';
 import type { KeysPorts } from '../../../actions/keys/read-keys.js';
 import type { PlanCheck, PlanResult } from '../../../actions/plans/plan.js';
 import { reasonOf } from '../../../etcd/snapshots/snapshot-file.js';
@@ -10,12 +11,17 @@ import { renderForCaller } from '../../../messages/caller.js';
 import type { KeysForm } from '../keys-form.js';
 import type { ActionsEvent } from '../state.js';
 
-export const readKeyFile = (path: string, signal: AbortSignal | undefined): Promise<KeyFile> =>
-  readBoundedFile(path, keyFileBytesMax, signal)
-    .then(parseKeyFile)
-    .catch((error: unknown) => {
-      throw new ExpectedError(`${path}: ${reasonOf(error)}`);
-    });
+export async function readKeyFile(
+  path: string,
+  task: Pick<KeysPorts, 'signal' | 'onProgress'>,
+): Promise<KeyFile> {
+  try {
+    const large = await LargeFile.open(path, keyFileBytesMax, task.signal);
+    return await parseKeyFile(large ?? (await readBoundedFile(path, keyFileBytesMax, task.signal)), task);
+  } catch (error) {
+    throw new ExpectedError(`${path}: ${reasonOf(error)}`);
+  }
+}
 
 /** Asks first about keys that cannot get their lease back, so that the plan is all that the operator wants. */
 export async function planImport(
@@ -24,8 +30,8 @@ export async function planImport(
   { answers }: KeysForm,
   contextName: string,
 ): Promise<PlanResult | ActionsEvent> {
-  const file = await readKeyFile(path, ports.signal);
-  const { puts, leftOut, ended, checks } = await chooseByLease(ports, file.puts, {
+  const file = await readKeyFile(path, ports);
+  const { puts, leftOut, ended, checks } = await chooseByLease(ports, file.keys, {
     drops: answers.leases?.trim() === 'write' ? 'ended' : 'none',
     findLeased: (some) => findLeasedKeys(ports, some),
   });
@@ -34,7 +40,7 @@ export async function planImport(
   }
   // A plan that changes a lease says so, and needs the cluster's name typed.
   const request = {
-    file: { ...file, puts },
+    file: { ...file, keys: puts },
     name: path,
     drops: 'none',
     overwrites: true,

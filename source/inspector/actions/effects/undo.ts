@@ -41,7 +41,7 @@ async function recall(
     case 'delete':
       return recallDeletion(change.selection, change.revision);
     case 'import':
-      return recallImport(await readKeyFile(change.path, signal), change.path);
+      return recallImport(await readKeyFile(change.path, { signal }), change.path);
     default:
       return recallTransfer({ ...change, overwrites: true, bypasses: false }, change.revision);
   }

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RangeResponse, type TxnRequest, TxnResponse } from '../../../../proto/generated/etcdserverpb.js';
 import { createKeysStep } from '../../../../source/actions/keys/apply-changes.js';
-import { listNeededPuts } from '../../../../source/actions/keys/put-tally.js';
+import { compareWithTargets } from '../../../../source/actions/keys/put-tally.js';
 import type { KeysPorts } from '../../../../source/actions/keys/read-keys.js';
 import { noWrites } from '../../../../source/actions/plans/effects/write-volume.js';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
 
 const puts = ['/a', '/b'].map((key) => ({ put: { key, value: Buffer.from('1'), lease: 0n } }));
 
-for (const [index, call] of ['the read of the targets', 'the write', 'the final count'].entries()) {
+for (const [index, call] of ['a read of keys', 'the write', 'the final count'].entries()) {
   test(`a change of many keys survives an outage during ${call}`, async (t) => {
     const written: string[] = [];
     let calls = 0;
@@ -43,7 +43,11 @@ for (const [index, call] of ['the read of the targets', 'the write', 'the final 
         volume: noWrites,
         leases: [],
         wayBack: 'none',
-        list: (running) => listNeededPuts(running, [puts]),
+        async *list(running) {
+          for await (const page of compareWithTargets(running, [puts], 0)) {
+            yield page.map(({ change }) => change);
+          }
+        },
         countLeft: async () => {
           connect();
           return 0;

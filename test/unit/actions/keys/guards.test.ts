@@ -1,6 +1,7 @@
 /** The guarantees of docs/safety.md for changes of keys, on a real etcd that evaluates their comparisons. */
 
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import {
@@ -12,17 +13,17 @@ import {
 import { selectKey, selectPrefix } from '../../../../source/actions/edit/selection.js';
 import { planWrite, type WritePlanResult } from '../../../../source/actions/edit/write-plan.js';
 import { countDeletion, planDeletion } from '../../../../source/actions/keys/delete-plan.js';
+import { listLoggedChanges } from '../../../../source/actions/keys/earlier-runs.js';
 import { prepareImport } from '../../../../source/actions/keys/import-plan.js';
+import { parseKeyFile } from '../../../../source/actions/keys/key-file.js';
 import type { KeysPorts } from '../../../../source/actions/keys/read-keys.js';
 import { prepareTransfer, type TransferRequest } from '../../../../source/actions/keys/transfer-plan.js';
 import { draftTxn } from '../../../../source/actions/keys/txn-plan.js';
-import type { PlanResult } from '../../../../source/actions/plans/plan.js';
-import { planUndelete } from '../../../../source/actions/plans/undelete-plan.js';
 import { createUndeleteStep } from '../../../../source/actions/keys/undelete-step.js';
-import { listLoggedChanges } from '../../../../source/actions/keys/earlier-runs.js';
-import { readFile } from 'node:fs/promises';
+import type { PlanResult } from '../../../../source/actions/plans/plan.js';
 import { type MaintenancePorts, type RunResult, runPlan } from '../../../../source/actions/plans/run.js';
 import { acceptsShortConfirmation } from '../../../../source/actions/plans/short-confirmation.js';
+import { planUndelete } from '../../../../source/actions/plans/undelete-plan.js';
 import { collectPlanEvidence } from '../../../../source/actions/prepare/prepare-plan.js';
 import { prepareRequest } from '../../../../source/actions/prepare/prepare-request.js';
 import { fromBytes, toBytes } from '../../../../source/base/bytes/byte-string.js';
@@ -93,10 +94,10 @@ class Cluster {
     return prepareTransfer(this.createPorts(), { ...request, ...more }, 'test');
   }
 
-  planImport(keys: Keys, bypasses = false): Promise<PlanResult> {
-    const puts = Object.entries(keys).map(([key, value]) => ({ key, value: toBytes(value), lease: 0n }));
+  async planImport(keys: Keys, bypasses = false): Promise<PlanResult> {
+    const kvs = Object.entries(keys).map(([key, value]) => ({ key, value }));
     const request = {
-      file: { puts, isPartial: false },
+      file: await parseKeyFile(Buffer.from(JSON.stringify({ revision: 1, kvs }))),
       name: 'keys.json',
       drops: 'none',
       overwrites: false,
@@ -108,7 +109,12 @@ class Cluster {
   /** Plans to give each key the value `old`, and its lease. */
   async planUndelete(leases: Readonly<Record<string, bigint>>): Promise<PlanResult> {
     const ports = this.createPorts();
-    const keys = Object.entries(leases).map(([key, lease]) => ({ key, value: toBytes('old'), lease, deletedAt: 1 }));
+    const keys = Object.entries(leases).map(([key, lease]) => ({
+      key,
+      value: toBytes('old'),
+      lease,
+      deletedAt: 1,
+    }));
     const evidence = await collectPlanEvidence(ports);
     const none = { leaseChecks: [], marked: [], terminating: [], objects: 0, again: 0, doubtful: 0 };
     const encrypted = { unchecked: [], unreadable: [] };
@@ -293,7 +299,9 @@ const cases: Readonly<Record<string, (cluster: Cluster, t: TestContext) => Promi
     assert.equal(await cluster.run(planned), 'done');
     const log = (await cluster.readAuditLog()).slice(length);
     assert.deepEqual(
-      Array.from(log.matchAll(/"restore-keys".*"keys":"([^"]*)"/gu), ([, names = '']) => names.split(' ')).flat(),
+      Array.from(log.matchAll(/"restore-keys".*"keys":"([^"]*)"/gu), ([, names = '']) =>
+        names.split(' '),
+      ).flat(),
       keys.filter((key) => key !== '/many/1234'),
     );
     assert.equal(listLoggedChanges(log, planned.plan.clusterId).length, 1);
