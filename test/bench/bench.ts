@@ -18,7 +18,8 @@ export interface BenchRow {
  * otherwise.
  */
 export interface Goal {
-  readonly must: number;
+  /** Absent if there is only an aim. */
+  readonly must?: number;
   readonly aim: number;
 }
 

@@ -15,6 +15,7 @@ import { durablePuts } from './durable-puts.js';
 import { graphs } from './graphs.js';
 import { history } from './history.js';
 import { idle } from './idle.js';
+import { jobs } from './jobs/jobs.js';
 import { k9s } from './k9s.js';
 import { keyToScreen } from './key-to-screen.js';
 import { kubeEncrypted } from './kube-encrypted.js';
@@ -65,6 +66,7 @@ const inspector: readonly Bench[] = [
   kubeEncrypted,
   history,
   openAfterDeletion,
+  jobs,
 ];
 const server: readonly Bench[] = [
   durablePuts,
@@ -118,6 +120,9 @@ function describeVerdict({ ours, peer, unit, better, goal, limit }: BenchRow): s
   const { must, aim } = goal;
   const ratio = ours / peer;
   const reaches = (bound: number): boolean => (better === 'more' ? ratio >= bound : ratio <= bound);
+  if (must === undefined) {
+    return `aim ${reaches(aim) ? 'reached' : 'missed'}: ${aim} ×, ${better} is better`;
+  }
   const verdict = reaches(aim) ? 'aim reached' : reaches(must) ? 'reached' : 'SHORT';
   return `${verdict}: must ${must} ×, aim ${aim} ×, ${better} is better`;
 }

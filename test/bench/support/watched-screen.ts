@@ -3,7 +3,6 @@ import xterm from '@xterm/headless';
 import { plainEnvironment } from '../../support/program/terminal.js';
 
 const columns = 120;
-const boundMs = 30_000;
 
 /** Runs a program on a screen of 120 columns, and measures when a given text appears. */
 export class WatchedScreen {
@@ -56,7 +55,7 @@ export class WatchedScreen {
   }
 
   /** @returns the arrival time (performance.now()) of the bytes that fulfilled the condition */
-  until(what: string, holds: () => boolean): Promise<number> {
+  until(what: string, holds: () => boolean, boundMs = 30_000): Promise<number> {
     return new Promise((resolve, reject) => {
       const finish = (settle: () => void): void => {
         clearTimeout(timer);
