@@ -3,10 +3,12 @@
  * needed.
  */
 
+import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { chmodSync, copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { cachedDataVersionTag, setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
 import { build } from 'esbuild';
@@ -104,9 +106,16 @@ function compile(text) {
   return script.createCachedData();
 }
 
+/** Returns the JSON that the shell completion reads in place of loading the commands. */
+async function outlineCommands() {
+  const words = ['--import', './scripts/load-source.mjs', 'scripts/outline-commands.ts'];
+  return (await promisify(execFile)(process.execPath, words, { cwd: root })).stdout;
+}
+
 /** Returns the text of each part by its name, and esbuild's metafiles. */
 async function buildParts() {
-  const [bcryptWorker, indexWorker, valueWorker, historyWorker] = await Promise.all([
+  const [outlines, bcryptWorker, indexWorker, valueWorker, historyWorker] = await Promise.all([
+    outlineCommands(),
     buildThread('node-core/storage/auth/bcrypt-worker.ts'),
     buildThread('node-core/offline/open/index-worker.ts'),
     buildThread('source/inspector/value/effects/worker.ts'),
@@ -119,6 +128,7 @@ async function buildParts() {
     ...settings,
     define: {
       ...settings.define,
+      __ETCDSCOPE_COMMAND_OUTLINES__: JSON.stringify(outlines),
       __ETCDSCOPE_BCRYPT_WORKER__: JSON.stringify(bcryptWorker.outputFiles[0].text),
       __ETCDSCOPE_INDEX_WORKER__: JSON.stringify(indexWorker.outputFiles[0].text),
       __ETCDSCOPE_VALUE_WORKER__: JSON.stringify(valueWorker.outputFiles[0].text),

@@ -5,8 +5,8 @@ import {
   nextOperands,
   type Vocabulary,
 } from '../../../source/commands/program/completion/complete.js';
+import { suggestMember } from '../../../source/commands/program/completion/names.js';
 import { splitWords } from '../../../source/commands/program/completion/split-arguments.js';
-import { suggestMember } from '../../../source/commands/program/completion/vocabulary.js';
 import { loadCommands } from '../../../source/commands/registry.js';
 
 describe('the words of a typed line', () => {

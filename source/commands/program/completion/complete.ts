@@ -1,5 +1,3 @@
-import { resources } from '../../../kubernetes/codec/resources.js';
-import { targetVersions } from '../../../triage/evidence/upgrade/evidence.js';
 import type { Command, FlagSpec } from '../../shared/command.js';
 
 export interface Suggestion {
@@ -33,13 +31,6 @@ interface Typed {
   /** The last word, when it is a flag that still needs its value. */
   readonly open: FlagSpec | undefined;
 }
-
-const fixedWords: Readonly<Record<string, readonly string[]>> = {
-  KIND: resources.map(({ name }) => name),
-  'KIND/NAME': resources.map(({ name }) => name),
-  VERSION: targetVersions,
-  TYPE: ['put', 'create', 'update', 'delete'],
-};
 
 /** @param words what follows the program's name; the last is the one at the cursor */
 export async function complete(words: readonly string[], vocabulary: Vocabulary): Promise<Completion> {
@@ -163,10 +154,22 @@ async function completeKind(kind: string, typed: Typed, vocabulary: Vocabulary):
       if (/^FILE\b/u.test(kind)) {
         return 'files';
       }
-      return (fixedWords[kind] ?? (/^[a-z]/u.test(kind) ? [kind] : [])).map((word) => ({
-        word,
-        meaning: '',
-      }));
+      return (await listFixedWords(kind)).map((word) => ({ word, meaning: '' }));
+  }
+}
+
+/** Imports each list only when it is completed, because its module brings much other code. */
+async function listFixedWords(kind: string): Promise<readonly string[]> {
+  switch (kind) {
+    case 'KIND':
+    case 'KIND/NAME':
+      return (await import('../../../kubernetes/codec/resources.js')).resources.map(({ name }) => name);
+    case 'VERSION':
+      return (await import('../../../triage/evidence/upgrade/evidence.js')).targetVersions;
+    case 'TYPE':
+      return ['put', 'create', 'update', 'delete'];
+    default:
+      return isFixed(kind) ? [kind] : [];
   }
 }
 

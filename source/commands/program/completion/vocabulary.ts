@@ -1,38 +1,22 @@
-import { Readable, Writable } from 'node:stream';
-import type { Member } from '../../../../proto/generated/etcdserverpb.js';
-import { userHome } from '../../../base/files/user-home.js';
-import { hexId } from '../../../base/text/quantities.js';
-import { contextsPath, readContexts } from '../../../etcd/connect/contexts/contexts-file.js';
-import { observe } from '../../../host/observe.js';
-import { scaleTimeout } from '../../../host/probe-budget.js';
 import { inspectFlags } from '../../inspect-flags.js';
-import type { CommandIo, FlagValues } from '../../shared/command.js';
-import { withClient } from '../../shared/connection.js';
+import type { CommandIo } from '../../shared/command.js';
 import { connectionFlags } from '../../shared/connection-flags.js';
 import { debugFlag, informationFlags } from '../../shared/information-flags.js';
 import type { ProgramCommands } from '../program-commands.js';
-import type { Suggestion, TypedCommand, Vocabulary } from './complete.js';
-
-/** Longest wait for the cluster at a Tab. */
-const clusterTimeoutMs = 1_500;
-
-/** Names that a shell and a terminal take as plain text. A member's name can be any text. */
-const plainWord = /^[\w.@%+][\w.@%+:/-]*$/u;
+import type { TypedCommand, Vocabulary } from './complete.js';
+import { readOutlines } from './outlines.js';
 
 /** Opens the vocabulary of this program, user and cluster. The flags on the typed command line choose the cluster. */
 export function openVocabulary(commands: ProgramCommands, io: CommandIo): Vocabulary {
   return {
     listCommands: async () => [
-      ...(await commands.list()).map(({ name, summary }) => ({ word: name, meaning: summary })),
+      ...(await readOutlines(commands)).map(({ name, summary }) => ({ word: name, meaning: summary })),
       { word: 'help', meaning: 'show the help of a command' },
     ],
     findCommand: (name) => describeCommand(name, commands),
     commonFlags: [...inspectFlags, ...connectionFlags, ...informationFlags],
-    listContexts: () => listContexts(io).catch(() => []),
-    listMembers: async (flags) => {
-      const members = await observe('listing the members', listMembers(flags, io), clusterTimeoutMs);
-      return members.known ? members.value : [];
-    },
+    listContexts: async () => (await import('./names.js')).listContexts(io).catch(() => []),
+    listMembers: async (flags) => (await import('./names.js')).listMembers(flags, io),
   };
 }
 
@@ -40,50 +24,15 @@ async function describeCommand(name: string, commands: ProgramCommands): Promise
   if (name === 'help') {
     return { operands: 'COMMAND', flags: [] };
   }
-  const command = await commands.find(name);
+  const command = (await readOutlines(commands)).find(
+    (each) => each.name === name || each.aliases?.includes(name),
+  );
   if (command === undefined) {
     return undefined;
   }
-  const flags = command.loadRawFlags === undefined ? command.flags : await command.loadRawFlags();
   const others = command.raw === true ? [debugFlag] : informationFlags;
   return {
     operands: command.raw === true ? '' : command.operands,
-    flags: [...flags, ...(command.connects === false ? [] : connectionFlags), ...others],
+    flags: [...command.flags, ...(command.connects === false ? [] : connectionFlags), ...others],
   };
-}
-
-async function listContexts({ env }: CommandIo): Promise<readonly Suggestion[]> {
-  const { contexts } = await readContexts(contextsPath(env, userHome()));
-  return [...contexts].map(([name, { values }]) => ({ word: name, meaning: values.get('endpoints') ?? '' }));
-}
-
-/** Lists the members without printing anything, and without asking for a password. */
-async function listMembers(typed: FlagValues, io: CommandIo): Promise<readonly Suggestion[]> {
-  const timeout = `${scaleTimeout(clusterTimeoutMs)}ms`;
-  const flags = new Map<string, string | boolean>([
-    ['dial-timeout', timeout],
-    ['command-timeout', timeout],
-    ...[...typed].map(expandHome),
-  ]);
-  const silent = new Writable({ write: (_chunk, _encoding, done) => done() });
-  const invocation = {
-    operands: [],
-    flags,
-    rest: [],
-    io: { ...io, stdin: Readable.from([]), stdout: silent, stderr: silent },
-  };
-  const { members } = await withClient(invocation, (client) =>
-    client.cluster.memberList({ linearizable: false }),
-  );
-  return members.map(suggestMember);
-}
-
-/** Suggests the id of a member when its name is not plain text. */
-export function suggestMember({ id, name }: Pick<Member, 'id' | 'name'>): Suggestion {
-  return plainWord.test(name) ? { word: name, meaning: hexId(id) } : { word: hexId(id), meaning: '' };
-}
-
-/** Expands `~/`, because the typed line has not been through a shell. */
-function expandHome([name, value]: readonly [string, string | boolean]): [string, string | boolean] {
-  return [name, typeof value === 'string' ? value.replace(/^~(?=\/)/u, userHome()) : value];
 }
