@@ -29,6 +29,8 @@ const strangerRevisions = 20;
 const isFullBatch = (keys: number): boolean => keys > 0 && (keys % 100 === 0 || keys === 128);
 /** `del` makes its batches smaller while etcd is slow, down to this many keys. */
 const slowBatchKeysMin = 10;
+/** `del` takes keys from a full batch if its last batch would otherwise be smaller than that. */
+const hasSharedKeys = (keys: number): boolean => keys < 100 && keys + slowBatchKeysMin > 100;
 /** Leases end all the time. Fewer keys are no incident. */
 const expiredKeysMin = 20;
 
@@ -169,7 +171,8 @@ class Grouping {
     const trail = `${isExpiry ? 'expiry' : 'batch'} ${directory}`;
     const isWhole = isExpiry || unnamed === undefined;
     const close = isWhole ? this.#findClose(trail, revision, commandPause) : undefined;
-    const continued = isExpiry || this.#continuesBatch(close, first?.key ?? '') ? close : undefined;
+    const isContinued = isExpiry || this.#continuesBatch(close, first?.key ?? '', deletions.length);
+    const continued = isContinued ? close : undefined;
     const draft = continued ?? this.#begin(revision, isExpiry ? 'expiry' : 'request');
     if (unnamed !== undefined) {
       draft.unnamedPrefix = unnamed.prefix;
@@ -178,10 +181,11 @@ class Grouping {
       this.#latest.delete(trail);
       this.#latest.delete(`directory ${directory}`);
     }
-    const isSlowed = continued !== undefined && deletions.length >= slowBatchKeysMin;
-    if (isExpiry || (isWhole && (isFullBatch(deletions.length) || isSlowed))) {
+    const keys = deletions.length;
+    const isSlowed = continued !== undefined && keys >= slowBatchKeysMin;
+    if (isExpiry || (isWhole && (isFullBatch(keys) || hasSharedKeys(keys) || isSlowed))) {
       this.#latest.set(trail, { draft, revision });
-      this.#batchSizes.set(draft, deletions.length);
+      this.#batchSizes.set(draft, keys);
     }
     draft.toRevision = revision;
     for (const deletion of deletions) {
@@ -191,13 +195,18 @@ class Grouping {
   }
 
   /** Batches stay in one directory, or follow the order of their keys. A batch that was not full needs both. */
-  #continuesBatch(draft: Draft | undefined, key: ByteString): boolean {
+  #continuesBatch(draft: Draft | undefined, key: ByteString, keys = 1): boolean {
     const last = draft?.deletions.at(-1)?.key;
     if (draft === undefined || last === undefined) {
       return false;
     }
     const signs = [findDirectory(key) === findDirectory(last), key > last];
-    return isFullBatch(this.#batchSizes.get(draft) ?? 0) ? signs.includes(true) : !signs.includes(false);
+    const before = this.#batchSizes.get(draft) ?? 0;
+    if (isFullBatch(before) || (hasSharedKeys(before) && keys === slowBatchKeysMin)) {
+      return signs.includes(true);
+    }
+    const isFirstBatch = draft.fromRevision === draft.toRevision;
+    return !isFirstBatch && !signs.includes(false);
   }
 
   addSingle(deletion: Deletion): void {
