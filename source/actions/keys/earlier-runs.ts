@@ -8,6 +8,7 @@ import {
   joinRevisions,
   parseRevisions,
   type RevisionRange,
+  rangesMax,
   uniteRanges,
 } from '../plans/revision-ranges.js';
 import { parseProof, type UndoProof } from '../plans/undo-proof.js';
@@ -103,7 +104,7 @@ function listRunEntries(log: string, clusterId: bigint): readonly Entry[] {
 const readNumber = (entry: Entry | undefined, name: string): number | undefined =>
   typeof entry?.[name] === 'number' ? entry[name] : undefined;
 
-/** The most changes that a transaction of any release has. */
+/** The most changes that a transaction had before 0.5.0. */
 const batchKeysMax = 100;
 
 /** Returns undefined unless the line proves all revisions of its run. */
@@ -120,7 +121,9 @@ function readWrites(end: Entry): readonly RevisionRange[] | undefined {
 /** Before 0.5.0 a line had only the last revision. That is enough if the run has needed each revision since its plan. */
 function inferWrites(end: Entry, applied: number): readonly RevisionRange[] | undefined {
   const [planned = 0, last = 0] = [readNumber(end, 'planned_revision'), readNumber(end, 'last_revision')];
-  if (last - planned === Math.ceil(applied / batchKeysMax)) {
+  // A later release leaves out revisions that are too many, and has larger transactions. Only its undo has no proof.
+  const mayBeLater = 'proof' in end || ('undone_revision' in end && last - planned > 2 * rangesMax);
+  if (!mayBeLater && last - planned === Math.ceil(applied / batchKeysMax)) {
     return [[planned + 1, last]];
   }
   return applied === 1 && end['planned'] === 1 ? [[last, last]] : undefined;

@@ -3,7 +3,7 @@
 export type RevisionRange = readonly [first: number, last: number];
 
 /** Only the end of the audit log is read, so no line may be long. */
-const rangesMax = 1_000;
+export const rangesMax = 1_000;
 
 export const joinRevisions = (revisions: readonly number[]): readonly RevisionRange[] =>
   uniteRanges(revisions.map((each) => [each, each]));

@@ -3,9 +3,11 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createRescuedClusterId } from '../../../../node-core/formats/membership/rescued-cluster.js';
+import { listLoggedRuns } from '../../../../source/actions/keys/earlier-runs.js';
 import { findRestore, type RestoreFacts } from '../../../../source/actions/keys/find-restore.js';
 import { joinRevisions } from '../../../../source/actions/plans/revision-ranges.js';
 import { formatProof, parseProof } from '../../../../source/actions/plans/undo-proof.js';
+import { hexId } from '../../../../source/base/text/quantities.js';
 import { prefixRange } from '../../../../source/commands/shared/key-range.js';
 import { bytes } from '../../../support/etcd/connect.js';
 import { listUndos, testOnBundledServer, type UndoStage } from '../../../support/undo/stage.js';
@@ -137,4 +139,14 @@ test('a restore to before the change is found, but a restart, an election and a 
   const rescued = (revision: number) => ({ otherClusterId: createRescuedClusterId(revision, 1) });
   assert.equal(judge({ term: 2, raftIndex: 4, revision: 950 }, rescued(900)), true);
   assert.equal(judge({ term: 2, raftIndex: 4, revision: 950 }, rescued(901)), false);
+});
+
+test('a logged run without revisions has made every revision of its span only before 0.5.0', () => {
+  const line = { cluster: hexId(1n), action: 'change-keys', outcome: 'done', planned_revision: 5 };
+  const listWrites = (fields: object) =>
+    listLoggedRuns(JSON.stringify({ ...line, applied: 2_000_000, last_revision: 20_005, ...fields }), 1n)[0]
+      ?.proof.writes;
+  assert.deepEqual(listWrites({}), [[6, 20_005]]);
+  assert.deepEqual(listWrites({ proof: '2.9.6.abcdef0123' }), [[6, 6]]);
+  assert.deepEqual(listWrites({ undone_revision: 3 }), []);
 });
