@@ -87,8 +87,9 @@ export class Comparisons {
   /** A comparison of a range holds if it holds for each key. Without keys it compares a missing key. */
   #evaluateRange(step: number, op: number): Truth {
     const facts = this.#facts;
-    let all: Truth = facts.operand.get(op) === yes ? unknown : yes;
-    let hasKey: Truth = all === yes ? no : unknown;
+    const mayHaveUnnamed = facts.operand.get(op) === yes;
+    let all: Truth = mayHaveUnnamed && !this.#holdsForUnnamed(op) ? unknown : yes;
+    let hasKey: Truth = mayHaveUnnamed ? unknown : no;
     for (const row of facts.comparedRows.get(op) ?? []) {
       const exists = facts.exists.get(row);
       if (exists !== no) {
@@ -99,6 +100,13 @@ export class Comparisons {
     }
     const withoutKeys = this.#judge(op, this.#orderOfAbsent(op));
     return hasKey === yes ? all : hasKey === no || withoutKeys === all ? withoutKeys : unknown;
+  }
+
+  /** A key without a row was written before the WAL's first position. */
+  #holdsForUnnamed(op: number): boolean {
+    const { high, program } = this.#facts;
+    const orders = orderOf(1, high.get(0), program.number.get(op));
+    return this.#targetOf(op) === Target.MOD && this.#judge(op, orders) === yes;
   }
 
   #judge(op: number, orders: number): Truth {

@@ -59,6 +59,8 @@ export class Facts {
   /** The revocations and the range deletions that may have deleted keys without a row, ascending. */
   readonly blindRevocations: number[] = [];
   readonly blindDeletions: { readonly step: number; readonly op: number }[] = [];
+  /** The steps that compare a range which may have keys without a row. */
+  readonly blindComparisons: number[] = [];
 
   /** By operation: the outcome of a comparison, or of all comparisons of a transaction. */
   readonly holds: Column<Truth>;

@@ -147,6 +147,9 @@ export class Linker {
     } else {
       facts.operand.set(op, truthOf(!this.areKeysNamed));
       facts.comparedRows.set(op, this.#listKeys(op).map(read));
+      if (!this.areKeysNamed) {
+        facts.blindComparisons.push(facts.stepCount);
+      }
     }
   }
 

@@ -261,6 +261,9 @@ export class Solver {
         facts.narrowMod(row, 1, high);
       }
     }
+    for (const step of high < this.#initialHigh ? facts.blindComparisons : []) {
+      facts.wakeStep(step);
+    }
     this.#initialHigh = high;
   }
 
