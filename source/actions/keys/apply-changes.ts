@@ -1,8 +1,4 @@
-/**
- * Changes many keys in small transactions, with pauses that leave the cluster to its other clients. On two shared cores
- * and one member of etcd 3.6, deleting 175,700 keys of 400 B takes 51 s, and raises the p99 of another client's puts
- * from 21 to 45 ms.
- */
+/** Changes many keys in small transactions, with pauses that leave the cluster to its other clients. */
 
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
@@ -24,6 +20,13 @@ import { createSeal, sealBatch, sealedChangesMin } from './batch-seal.js';
 import type { ChangeIdentity } from './earlier-runs.js';
 import { EndedLeases } from './ended-leases.js';
 import { buildBatch, isApplied, type KeyChange, listPuts, measureChange } from './key-change.js';
+import {
+  buildRangeBatch,
+  type RangeDeletion,
+  RangeGuard,
+  rangeKeysMax,
+  splitRangeResponse,
+} from './range-guard.js';
 import type { KeysPorts } from './read-keys.js';
 import { RunWitnesses, type Witness } from './run-witnesses.js';
 import type { DeletionWatch } from './watch-deletions.js';
@@ -57,6 +60,7 @@ const batchKeysMax = 100;
 const batchBytesMax = 500_000;
 /** A batch that takes longer makes the next one smaller: etcd reads each value that it compares. */
 const slowBatchMs = 250;
+const pauseMaxMs = 1_000;
 
 const pastTenses = {
   delete: 'deleted',
@@ -66,10 +70,11 @@ const pastTenses = {
   restore: 'restored',
 } as const;
 
-export function describeBatches(count: number): string {
+export function describeBatches(count: number, canDelete = false): string {
+  const keysMax = canDelete ? rangeKeysMax : batchKeysMax;
   return count <= batchKeysMax
     ? ''
-    : ` In transactions of up to ${batchKeysMax} keys, each followed by a pause of its own duration. The same command resumes after an interruption.`;
+    : ` In transactions of up to ${formatNumber(keysMax)} keys, each followed by a pause of its own duration. The same command resumes after an interruption.`;
 }
 
 export function createKeysStep(work: ChangeWork, ports: KeysPorts): KeysStep {
@@ -106,12 +111,14 @@ class ChangeRun {
   readonly #recordBatch: KeysRun['recordBatch'];
   readonly #retrier: Retrier;
   readonly #witnesses: RunWitnesses;
+  readonly #rangeGuard: RangeGuard;
   readonly #deleted: KeyValue[] = [];
   readonly #writes: KeysOutcome['keys']['writes'][number][] = [];
   #watch: DeletionWatch | undefined;
   /** The most keys that this server has not refused in one request. */
   #keysAccepted = batchKeysMax;
   #keysNext = batchKeysMax;
+  #pauseEndMs: number | undefined;
   #changed = 0;
   #skipped = 0;
   #applied = 0;
@@ -140,6 +147,7 @@ class ChangeRun {
       retry: (read) => retrier.call(read),
       reads: { ...reads, range: (request, options) => retrier.call(() => range(request, options)) },
     };
+    this.#rangeGuard = new RangeGuard(this.#ports, work.revision);
   }
 
   async run(): Promise<KeysOutcome> {
@@ -177,13 +185,17 @@ class ChangeRun {
     let waiting: readonly KeyChange[] = [];
     for await (const page of this.#work.list(this.#ports)) {
       waiting = [...waiting, ...page];
-      while (this.#countFitting(waiting) + sealedChangesMin <= waiting.length) {
+      while (this.#countWanted(waiting) + sealedChangesMin <= waiting.length) {
         waiting = await this.#applyNext(waiting);
       }
     }
     while (waiting.length > 0) {
       waiting = await this.#applyNext(waiting);
     }
+  }
+
+  #countWanted(waiting: readonly KeyChange[]): number {
+    return waiting[0]?.put === undefined ? rangeKeysMax : this.#countFitting(waiting);
   }
 
   /** Leaves the last transaction enough changes for a seal. */
@@ -205,11 +217,15 @@ class ChangeRun {
   /** Sends one transaction, and returns the changes that still wait. */
   async #applyNext(waiting: readonly KeyChange[]): Promise<readonly KeyChange[]> {
     this.#stop.throwIfAborted();
-    const batch = waiting.slice(0, this.#countNext(waiting));
+    const deletion = await this.#retrier.call(() => this.#rangeGuard.choose(waiting));
+    const batch = deletion?.changes ?? waiting.slice(0, this.#countNext(waiting));
+    const sealed = sealBatch(this.#work.seal, batch);
+    await this.#finishPause();
     await this.#retrier.call(() => this.#checkBatch(sumVolumes(batch.map(measureChange))));
     const startMs = this.#ports.nowMs();
+    let isCommitted: boolean;
     try {
-      await this.#commit(batch);
+      isCommitted = await this.#commit(batch, sealed, deletion?.range);
     } catch (error) {
       if (error instanceof EtcdError && error.kind === 'not-found') {
         return [...(await this.#skipEndedLeases(batch, error)), ...waiting.slice(batch.length)];
@@ -218,11 +234,16 @@ class ChangeRun {
       if (!isTooMuch || batch.length === 1) {
         throw error;
       }
+      if (deletion !== undefined) {
+        this.#rangeGuard.noteRefusal(deletion);
+        return waiting;
+      }
       this.#keysAccepted = Math.floor(batch.length / 2);
       this.#keysNext = this.#keysAccepted;
       return waiting;
     }
     const tookMs = this.#ports.nowMs() - startMs;
+    this.#rangeGuard.noteBatch(tookMs, isCommitted ? [] : batch);
     const wanted =
       tookMs > slowBatchMs ? Math.max(sealedChangesMin, this.#keysNext >> 1) : this.#keysNext * 2;
     this.#keysNext = Math.min(this.#keysAccepted, wanted);
@@ -232,8 +253,16 @@ class ChangeRun {
       ofBytes: count,
       inWords: this.#describeCount(),
     });
-    await this.#ports.pause(Math.min(tookMs, 1_000));
-    return waiting.slice(batch.length);
+    this.#pauseEndMs = this.#ports.nowMs() + tookMs;
+    return isCommitted ? waiting.slice(batch.length) : waiting;
+  }
+
+  /** The next batch is prepared during the pause after a transaction. */
+  async #finishPause(): Promise<void> {
+    if (this.#pauseEndMs !== undefined) {
+      await this.#ports.pause(Math.min(pauseMaxMs, Math.max(0, this.#pauseEndMs - this.#ports.nowMs())));
+      this.#stop.throwIfAborted();
+    }
   }
 
   /** etcd refuses a whole transaction if one of its leases has ended since the plan. Returns the other changes. */
@@ -259,14 +288,22 @@ class ChangeRun {
     this.#skipped += 1;
   }
 
-  async #commit(changes: readonly KeyChange[]): Promise<void> {
-    const { revision, seal, keepsDeleted = false } = this.#work;
+  /**
+   * @param sealed the changes in the order of the seal
+   * @returns false if the guard of the range has failed, and nothing was changed
+   */
+  async #commit(
+    changes: readonly KeyChange[],
+    sealed: readonly KeyChange[],
+    range: RangeDeletion['range'] | undefined,
+  ): Promise<boolean> {
+    const { revision, keepsDeleted = false } = this.#work;
     this.#watch?.assertComplete();
-    const batch = sealBatch(
-      seal,
-      changes.filter((change) => !this.#wasDeleted(change)),
-    );
-    const request = buildBatch(batch, revision, keepsDeleted);
+    const batch = sealed.filter((change) => !this.#wasDeleted(change));
+    const request =
+      range === undefined
+        ? buildBatch(batch, revision, keepsDeleted)
+        : buildRangeBatch(range, batch, revision, keepsDeleted);
     const options: CallOptions = { checkUnknownHistory: (found) => this.#witnesses.check(found, batch) };
     const [startMs, unansweredBefore] = [this.#ports.nowMs(), this.#unanswered];
     const send = () =>
@@ -274,16 +311,24 @@ class ChangeRun {
         this.#unanswered += Number(error instanceof UnknownOutcomeError);
         throw error;
       });
-    const { responses, header } = await this.#retrier.call(send).catch(async (error: unknown) => {
+    const result = await this.#retrier.call(send).catch(async (error: unknown) => {
       await this.#recordRestored(this.#unanswered > unansweredBefore ? batch : [], undefined, startMs);
       throw error;
     });
-    this.#lastRevision = header?.revision ?? 0;
-    const applied = batch.filter((_, index) => responses[index]?.responseTxn?.succeeded);
+    if (range !== undefined && !result.succeeded) {
+      return false;
+    }
+    const responses =
+      range === undefined
+        ? result.responses.map(({ responseTxn }) => responseTxn)
+        : splitRangeResponse(result);
+    const responseOf = new Map(batch.map((change, index) => [change, responses[index]]));
+    this.#lastRevision = result.header?.revision ?? 0;
+    const applied = batch.filter((_, index) => responses[index]?.succeeded);
     this.#witnesses.notePuts(applied, this.#lastRevision);
     const appliedBefore = this.#applied;
     for (const change of changes) {
-      const response = responses[batch.indexOf(change)]?.responseTxn;
+      const response = responseOf.get(change);
       const deletion = response?.responses.at(-1)?.responseDeleteRange;
       this.#deleted.push(...(deletion?.prevKvs ?? []));
       this.#applied += Number(response?.succeeded === true && deletion?.deleted !== 0);
@@ -298,9 +343,10 @@ class ChangeRun {
     }
     const restored =
       this.#unanswered > unansweredBefore
-        ? batch.filter((change, index) => isApplied(change, responses[index]?.responseTxn))
+        ? batch.filter((change, index) => isApplied(change, responses[index]))
         : applied;
     await this.#recordRestored(restored, this.#lastRevision, startMs);
+    return true;
   }
 
   async #recordRestored(changes: readonly KeyChange[], revision: number | undefined, startMs: number) {

@@ -5,7 +5,7 @@
  */
 
 import { loadCrypto } from '../../../node-core/shared/lazy-builtins.js';
-import type { ByteString } from '../../base/bytes/byte-string.js';
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import type { KeyChange } from './key-change.js';
 
 /** Another client's transaction of this size has a seal's order by chance once in 3,628,800 times. */
@@ -13,8 +13,14 @@ export const sealedChangesMin = 10;
 
 export const createSeal = (): string => loadCrypto().randomBytes(5).toString('hex');
 
+/** The first six bytes of the hash. The one-shot hash into a text is several times faster than a `Hash` or a buffer. */
 const rankKey = (seal: string, key: ByteString): number =>
-  loadCrypto().createHash('sha256').update(`${seal}${key}`, 'latin1').digest().readUIntBE(0, 6);
+  Number.parseInt(
+    loadCrypto()
+      .hash('sha256', toBytes(seal + key))
+      .slice(0, 12),
+    16,
+  );
 
 /** A move is sorted by its source. */
 export function sealBatch(seal: string | undefined, changes: readonly KeyChange[]): readonly KeyChange[] {

@@ -196,7 +196,7 @@ export async function planDeletion(
       title: `Delete ${formatCount(count, 'key')} ${describeSelection(selection)}`,
       happens: [
         ...describeSnapshot(snapshot, save),
-        `Deletes the keys that were counted at rev ${formatNumber(revision)}. A key that is written after that revision is not deleted.${describeBatches(count)}`,
+        `Deletes the keys that were counted at rev ${formatNumber(revision)}. A key that is written after that revision is not deleted.${describeBatches(count, true)}`,
         ...(needsSpace ? ['The database shrinks only after a compaction and a defragmentation.'] : []),
       ],
       sameAs: [],

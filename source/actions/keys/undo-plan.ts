@@ -170,7 +170,7 @@ export async function prepareUndo(
       title: `Undo the ${nouns[identity.change]} of ${formatCount(count, 'key')} after ${rev}`,
       happens: [
         `${formatCount(puts.created, 'key')} created again, ${formatNumber(puts.total - puts.created)} set back, ${formatNumber(puts.removed)} deleted.`,
-        `Values and leases are taken from rev ${formatNumber(revisions.before)}. A key that is changed after rev ${formatNumber(now)} stays.${describeBatches(count)}`,
+        `Values and leases are taken from rev ${formatNumber(revisions.before)}. A key that is changed after rev ${formatNumber(now)} stays.${describeBatches(count, puts.removed > 0)}`,
       ],
       sameAs: [],
       checks: [

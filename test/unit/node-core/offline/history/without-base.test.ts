@@ -18,7 +18,9 @@ import {
   type InternalRaftRequest,
   PutRequest,
   RequestOp,
+  TxnRequest,
 } from '../../../../../proto/generated/etcdserverpb.js';
+import { buildRangeBatch } from '../../../../../source/actions/keys/range-guard.js';
 import { auditChanges, everything } from './audit.js';
 import { RecordedCluster, RecordedLog } from './recorded-cluster.js';
 
@@ -149,6 +151,27 @@ describe('a history without a base', () => {
       assert.equal(await scene.countMissingAfter(revision + 6), 0);
     });
   }
+
+  test('has the deletions under the guard of a range, also of keys that return and go again', async (t) => {
+    const scene = new Scene(t);
+    const keys = ['/jobs/1', '/jobs/2', '/jobs/3'];
+    const range = { key: Buffer.from('/jobs/'), rangeEnd: Buffer.from('/jobs0') };
+    scene.renew(120);
+    const { revision } = scene.cluster;
+    for (const isOvertaken of [false, true, false]) {
+      for (const key of keys) {
+        scene.put(key);
+      }
+      const changes = keys.map((remove) => ({ remove }));
+      const txn = TxnRequest.create(buildRangeBatch(range, changes, scene.cluster.revision, false));
+      if (isOvertaken) {
+        scene.put('/jobs/2');
+      }
+      scene.cluster.apply({ txn });
+      scene.renew(30);
+    }
+    assert.equal(await scene.countMissingAfter(revision), 0);
+  });
 
   test('takes a guard for the revision of the put before it', async (t) => {
     const scene = new Scene(t);

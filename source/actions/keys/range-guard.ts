@@ -1,0 +1,184 @@
+/**
+ * Deletes neighbouring keys under one comparison of their range, which is much cheaper than a guard for each key.
+ *
+ * The transaction still names each key, and has no range deletion. So it can delete only keys of the plan, it keeps the
+ * order of the seal, and the WAL shows which keys it has deleted.
+ */
+
+import {
+  Compare,
+  Compare_CompareResult as CompareResult,
+  Compare_CompareTarget as CompareTarget,
+  DeleteRangeRequest,
+  RequestOp,
+  TxnRequest,
+  TxnResponse,
+} from '../../../proto/generated/etcdserverpb.js';
+import { type ByteString, keyAfter, toBytes } from '../../base/bytes/byte-string.js';
+import { isDenied, isTooLarge } from '../../etcd/client/read-failure.js';
+import { RangeBatch } from '../../keyspace/tree/range-batch.js';
+import { sealedChangesMin } from './batch-seal.js';
+import type { KeyChange } from './key-change.js';
+import type { KeysPorts } from './read-keys.js';
+
+export const rangeKeysMax = 1_000;
+/** A batch has a multiple of this many keys, by which `undelete` recognizes that the deletion continues. */
+const roundKeys = 100;
+/** A smaller batch does not repay its probe. */
+const rangeKeysMin = 2 * roundKeys;
+/** The comparison reads all values while other writes wait, and a watcher may get them in one response. */
+const rangeBytesMax = 1_000_000;
+/** A request names each key once, but `--max-request-bytes` is near, and the response to a watcher names it twice. */
+const keyWeight = 2;
+const slowBatchMs = 100;
+/** The estimate of a value's size shrinks by this factor with each batch, so rare large values keep the batches small. */
+const estimateDecay = 0.9;
+/** Shares no factor with `roundKeys`, so that the samples meet each position in turn. */
+const sampleStride = 37;
+/** etcd counts the operations of a nested transaction together with those of its parent, but not with its siblings. */
+const groupKeys = 32;
+
+export interface RangeDeletion {
+  readonly changes: readonly KeyChange[];
+  readonly range: { readonly key: Uint8Array; readonly rangeEnd: Uint8Array };
+}
+
+/** Chooses the batches of one run. Its choices decide only the cost: the comparison alone protects other clients' keys. */
+export class RangeGuard {
+  readonly #ports: KeysPorts;
+  readonly #reads: RangeBatch;
+  readonly #revision: number;
+  #keysAccepted = rangeKeysMax;
+  #keysNext = roundKeys;
+  #valueBytes = 0;
+  #sampleOffset = 0;
+  /** The changes of a range that go key by key. */
+  #declined = new Set<KeyChange>();
+
+  /** @param revision the revision of the plan */
+  constructor(ports: KeysPorts, revision: number) {
+    this.#ports = ports;
+    this.#reads = new RangeBatch(ports.client.kv);
+    this.#revision = revision;
+  }
+
+  /** Returns the first changes if they can share a guard, or undefined. @throws EtcdError */
+  async choose(waiting: readonly KeyChange[]): Promise<RangeDeletion | undefined> {
+    const keys = this.#listKeys(waiting);
+    const [first, last] = [keys[0], keys.at(-1)];
+    if (first === undefined || last === undefined) {
+      return undefined;
+    }
+    const range = { key: toBytes(first), rangeEnd: toBytes(keyAfter(last)) };
+    const deletion = { changes: waiting.slice(0, keys.length), range };
+    if (!(await this.#probe(keys, range))) {
+      this.#declined = new Set(deletion.changes);
+      return undefined;
+    }
+    // The probe may have found larger values.
+    return this.#listKeys(waiting).length === keys.length ? deletion : this.choose(waiting);
+  }
+
+  /** The server has refused the request for its size. */
+  noteRefusal({ changes }: RangeDeletion): void {
+    this.#keysAccepted = changes.length >> 1;
+  }
+
+  /**
+   * Takes the result of any batch of the run.
+   * @param failed the changes of a range whose guard has failed. Each of them then gets its own guard
+   */
+  noteBatch(tookMs: number, failed: readonly KeyChange[]): void {
+    if (failed.length > 0) {
+      this.#declined = new Set(failed);
+    }
+    const wanted = tookMs > slowBatchMs ? this.#keysNext >> 1 : this.#keysNext * 2;
+    this.#keysNext = Math.min(rangeKeysMax, Math.max(roundKeys, wanted));
+    this.#valueBytes *= estimateDecay;
+  }
+
+  /** Lists the ascending keys of the next batch. Empty if they are too few. */
+  #listKeys(waiting: readonly KeyChange[]): readonly ByteString[] {
+    const keysMax = Math.min(this.#keysNext, this.#keysAccepted);
+    const keys: ByteString[] = [];
+    let bytes = 0;
+    for (const change of waiting.slice(0, keysMax)) {
+      const key = this.#declined.has(change) ? undefined : this.#findDeletedKey(change);
+      bytes += keyWeight * (key?.length ?? 0) + this.#valueBytes;
+      if (key === undefined || key <= (keys.at(-1) ?? '') || bytes > rangeBytesMax) {
+        break;
+      }
+      keys.push(key);
+    }
+    // The last transaction needs enough keys for a seal.
+    const fitting = Math.min(keys.length, waiting.length - sealedChangesMin);
+    const count = keys.length === waiting.length ? keys.length : fitting - (fitting % roundKeys);
+    return count < rangeKeysMin ? [] : keys.slice(0, count);
+  }
+
+  /** Returns undefined unless the change is a deletion that requires only that its key is as at the plan's revision. */
+  #findDeletedKey({ put, remove, expected }: KeyChange): ByteString | undefined {
+    if (put !== undefined || remove === undefined) {
+      return undefined;
+    }
+    if (expected === undefined) {
+      return remove;
+    }
+    const modRevision = expected.get(remove) ?? 0;
+    return expected.size === 1 && modRevision > 0 && modRevision <= this.#revision ? remove : undefined;
+  }
+
+  /**
+   * Counts the keys of the range, and samples their values, because etcd reports no sizes.
+   * @returns false if the comparison would read other keys, of which there may be any number, or would be denied
+   */
+  async #probe(keys: readonly ByteString[], range: RangeDeletion['range']): Promise<boolean> {
+    this.#sampleOffset = (this.#sampleOffset + sampleStride) % roundKeys;
+    const samples = keys.filter((_, index) => index % roundKeys === this.#sampleOffset);
+    const requests = [{ ...range, countOnly: true }, ...samples.map((key) => ({ key: toBytes(key) }))];
+    try {
+      const [counted, ...sampled] = await this.#reads.readRanges(
+        requests.map((request) => ({ ...request, serializable: true })),
+        { signal: this.#ports.signal },
+      );
+      const bytes = sampled.reduce((sum, { kvs }) => sum + (kvs[0]?.value.length ?? 0), 0);
+      this.#valueBytes = Math.max(this.#valueBytes, bytes / samples.length);
+      return counted !== undefined && counted.count <= keys.length;
+    } catch (error) {
+      if (isDenied(error) || isTooLarge(error)) {
+        return false;
+      }
+      throw error;
+    }
+  }
+}
+
+/**
+ * Builds a transaction that deletes all keys of the batch, unless a key of the range was written after `revision`.
+ * It may be sent twice.
+ */
+export function buildRangeBatch(
+  range: RangeDeletion['range'],
+  batch: readonly KeyChange[],
+  revision: number,
+  prevKv: boolean,
+): Partial<TxnRequest> {
+  const isOld = { result: CompareResult.LESS, target: CompareTarget.MOD, modRevision: revision + 1 };
+  const deletions = batch.map(({ remove = '' }) =>
+    RequestOp.create({ requestDeleteRange: DeleteRangeRequest.create({ key: toBytes(remove), prevKv }) }),
+  );
+  const success: RequestOp[] = [];
+  for (let at = 0; at < deletions.length; at += groupKeys) {
+    const requestTxn = TxnRequest.create({ success: deletions.slice(at, at + groupKeys) });
+    success.push(RequestOp.create({ requestTxn }));
+  }
+  return { compare: [Compare.create({ ...range, ...isOld })], success };
+}
+
+/** Returns a response for each change of a range that was deleted, as if the change had had its own guard. */
+export const splitRangeResponse = ({ responses }: TxnResponse): readonly TxnResponse[] =>
+  responses.flatMap(({ responseTxn }) =>
+    (responseTxn?.responses ?? []).map((deletion) =>
+      TxnResponse.create({ succeeded: true, responses: [deletion] }),
+    ),
+  );
