@@ -56,7 +56,7 @@ export const historyCommand: Command = withConsistency({
       name: 'limit',
       type: 'string',
       placeholder: 'N',
-      description: `show at most N revisions; each revision takes one request (default ${stepsMaxDefault})`,
+      description: `show at most N revisions (default ${stepsMaxDefault})`,
     },
     {
       name: 'show-secrets',
@@ -104,7 +104,7 @@ export const openKeyHistory = (
   io: CommandIo,
 ): KeyHistory =>
   new KeyHistory(
-    { key, requestsMax: stepsMax + searchRequests },
+    { key, requestsMax: stepsMax + searchRequests, expectedSteps: stepsMax + 1 },
     { ...createPacedReads(past.decrypt(), io), past: past.client.past },
   );
 

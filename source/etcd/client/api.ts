@@ -26,6 +26,8 @@ export interface CallOptions {
    * close its gaps.
    */
   readonly isProbe?: boolean;
+  /** Lets a range or a transaction fail at a compacted revision, also if the client can read the WAL. */
+  readonly skipsWal?: boolean;
   /** Lets a serializable range come from the cache of a gRPC proxy. Otherwise it is linearizable there. */
   readonly allowsCache?: boolean;
   /** Runs before a change is sent, if the client's last discontinuity is `unknown`. Its EtcdError fails the call. */

@@ -23,6 +23,8 @@ export interface ChangeTimePorts extends Omit<TickPorts, 'lease' | 'wantedMs'> {
 export class ChangeTimes {
   readonly #ports: ChangeTimePorts;
   #lease: ReturnType<typeof findLeaseClock> | undefined;
+  /** The last renewal that was read from etcd. It also dates the revisions between it and `readAt`. */
+  #last: { readonly tick: RevisionSample; readonly readAt: number } | undefined;
   #logTicks: Promise<LogTicks> | undefined;
 
   constructor(ports: ChangeTimePorts) {
@@ -48,9 +50,17 @@ export class ChangeTimes {
     if (lease === undefined) {
       return past.reach && revision >= past.reach.oldestRevision ? this.#readLogTick(revision) : undefined;
     }
-    return readLeaseTick(stored, lease, revision, { signal }).catch((error: unknown) =>
-      isCompacted(error) ? this.#readLogTick(revision) : Promise.reject(error),
-    );
+    const last = this.#last;
+    if (last !== undefined && last.tick.revision <= revision && revision <= last.readAt) {
+      return last.tick;
+    }
+    try {
+      const tick = await readLeaseTick(stored, lease, revision, { signal });
+      this.#last = tick && { tick, readAt: revision };
+      return tick;
+    } catch (error) {
+      return isCompacted(error) ? this.#readLogTick(revision) : Promise.reject(error);
+    }
   }
 
   async #readLogTick(revision: number): Promise<RevisionSample | undefined> {

@@ -8,6 +8,7 @@ import { type AbsenceFound, AbsenceSearch, middle, type Presence } from './absen
 import { findLifeEnd } from './log/find-life-end.js';
 import type { Past } from './log/past.js';
 import { BeyondReachError, UnknownPastError } from './log/past-errors.js';
+import { VersionPrefetch } from './version-prefetch.js';
 
 export type HistoryStep =
   | { readonly kind: 'written'; readonly kv: KeyValue }
@@ -48,8 +49,13 @@ export interface HistoryStart {
   readonly key: ByteString;
   /** The newest revision to read. Defaults to the current revision. */
   readonly revision?: number | undefined;
-  /** No further step begins after this number of requests. One step takes at most about a hundred. */
+  /**
+   * No further step begins after this number of reads, also if several share a request. One step takes at most about
+   * a hundred.
+   */
   readonly requestsMax: number;
+  /** The number of steps that the caller expects to take. Their versions are prefetched if the ports have a batch. */
+  readonly expectedSteps?: number;
 }
 
 export interface HistoryPorts extends ListingPorts {
@@ -71,6 +77,11 @@ export class KeyHistory {
   readonly #key: Uint8Array;
   readonly #ports: HistoryPorts;
   readonly #requestsMax: number;
+  readonly #prefetch: VersionPrefetch | undefined;
+  #stepsLeft: number;
+  #reads = 0;
+  /** The version of the last step, unless that was a deletion. */
+  #newer: KeyValue | undefined;
   #cost: HistoryCost = { requests: 0, bytes: 0, ms: 0 };
   #end: HistoryEnd | undefined;
   /** The revision to read next; 0 is the current one. */
@@ -81,11 +92,14 @@ export class KeyHistory {
   /** The reason why the WAL could not respond to a read. */
   #reason: string | undefined;
 
-  constructor({ key, revision = 0, requestsMax }: HistoryStart, ports: HistoryPorts) {
+  constructor({ key, revision = 0, requestsMax, expectedSteps = 0 }: HistoryStart, ports: HistoryPorts) {
     this.#key = toBytes(key);
     this.#revision = revision;
     this.#ports = ports;
     this.#requestsMax = requestsMax;
+    this.#stepsLeft = expectedSteps;
+    this.#prefetch =
+      ports.batch && new VersionPrefetch(ports, ports.batch, (bytes, ms) => this.#spend(bytes, ms));
   }
 
   /** The reason why there are no older steps. Undefined while there may be some. */
@@ -110,9 +124,8 @@ export class KeyHistory {
     if (this.#end !== undefined) {
       return undefined;
     }
-    const { requests } = this.#cost;
-    if (requests >= this.#requestsMax) {
-      return this.#over({ kind: 'stopped', requests });
+    if (this.#reads >= this.#requestsMax) {
+      return this.#over({ kind: 'stopped', requests: this.#reads });
     }
     try {
       return await this.#readStep(signal);
@@ -125,14 +138,26 @@ export class KeyHistory {
   }
 
   async #readStep(signal: AbortSignal | undefined): Promise<HistoryStep | undefined> {
-    const response = await this.#read(this.#revision, false, signal);
+    const response =
+      (await this.#readPrefetched(signal)) ?? (await this.#read(this.#revision, false, signal));
     if (response === undefined) {
       return this.#compacted(signal);
     }
     const [kv] = response.kvs;
     const at = this.#revision || (response.header?.revision ?? 0);
     this.#readable = at;
+    this.#newer = kv;
+    this.#stepsLeft -= 1;
     return kv === undefined ? this.#absent(at, signal) : this.#written(kv);
+  }
+
+  async #readPrefetched(signal: AbortSignal | undefined): Promise<RangeResponse | undefined> {
+    const response = this.#newer && (await this.#prefetch?.readBefore(this.#newer, this.#stepsLeft, signal));
+    if (response === undefined) {
+      return undefined;
+    }
+    this.#reads += 1;
+    return validateResponse(response, this.#revision);
   }
 
   #over(end: HistoryEnd): undefined {
@@ -213,12 +238,14 @@ export class KeyHistory {
     try {
       const response = await range(request, { signal });
       this.#head ??= response.header?.revision;
+      this.#reads += 1;
       this.#spend(response.kvs[0]?.value.length ?? 0, nowMs() - startMs);
       return validateResponse(response, revision);
     } catch (error) {
       if (!isCompacted(error)) {
         throw error;
       }
+      this.#reads += 1;
       this.#spend(0, nowMs() - startMs);
       this.#reason = error instanceof BeyondReachError ? error.reason : undefined;
       return undefined;

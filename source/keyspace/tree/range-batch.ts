@@ -10,6 +10,7 @@ import { isInvalidRequest, isNoSpace, isUnimplemented } from '../../etcd/client/
 
 export interface ReadOptions {
   readonly signal?: AbortSignal | undefined;
+  readonly skipsWal?: boolean;
 }
 
 /** The calls of a client that read ranges: one, or several in a read-only transaction. */

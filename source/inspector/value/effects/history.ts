@@ -5,6 +5,7 @@ import { type HistoryStep, KeyHistory } from '../../../keyspace/history/key-hist
 import { revisionOf } from '../../../keyspace/history/step-revision.js';
 import { BypassCheck } from '../../../keyspace/history/timeline/bypass-check.js';
 import { Budget, type BudgetRates } from '../../../keyspace/tree/budget.js';
+import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { changesSpec, describeRevision, type StepPair } from '../../../keyspace/values/describe-revision.js';
 import { isLarge } from '../../../keyspace/values/document.js';
 import { compareMasked } from '../../../keyspace/watch/describe-change.js';
@@ -16,12 +17,12 @@ import { createSleep } from '../../effects/sleep.js';
 import type { HistoryEvent } from '../history.js';
 
 /** Fast enough for a user who steps through a history. */
-const rates: BudgetRates = { requestsPerSecond: 50, keysPerSecond: 50, savedSeconds: 2 };
+const rates: BudgetRates = { requestsPerSecond: 50, keysPerSecond: 50_000, savedSeconds: 2 };
 
 /** The maximum number of revisions of a history that are kept, and their size. */
 const stepsMax = 200;
 const bytesMax = 32_000_000;
-/** One request for each revision, and some to find the oldest revision and earlier lives of the key. */
+/** One read for each revision, and some to find the oldest revision and earlier lives of the key. */
 const requestsMax = 500;
 
 /** Reads the history of a key, newest revision first, and reports each revision. */
@@ -88,9 +89,10 @@ export class HistoryRun {
     });
     let [oldest, newest] = [1, 0];
     const history = new KeyHistory(
-      { key, revision, requestsMax },
+      { key, revision, requestsMax, expectedSteps: stepsMax },
       {
         range: (request, options) => client.kv.range(request, options),
+        batch: new RangeBatch(client.kv),
         past: pastClient.past,
         budget: new Budget(rates, clock),
         nowMs: clock.nowMs,

@@ -11,6 +11,7 @@ import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { fromBytes, keyAfter, toBytes } from '../../../base/bytes/byte-string.js';
 import type { CallOptions, KvApi } from '../../../etcd/client/api.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
+import { isCompacted } from '../../../etcd/client/read-failure.js';
 import { ResponseSize } from '../../../etcd/client/response-size.js';
 import { NoLogError, type Past } from './past.js';
 import { BeyondReachError, explainLogBeginning, UnknownPastError } from './past-errors.js';
@@ -21,9 +22,9 @@ type Request = Partial<RangeRequest>;
 export function createPastKv(past: Past, isWanted: (revision: number | undefined) => boolean): KvApi {
   const stored = () => past.storedClient.kv;
   /** Returns etcd's refusal if the WAL is to respond in its place, and throws any other error. */
-  const takeRefusal = (error: unknown, requests: readonly Request[]): EtcdError => {
-    const isCompacted = error instanceof EtcdError && error.kind === 'compacted';
-    if (!isCompacted || !requests.some(({ revision }) => isWanted(revision))) {
+  const takeRefusal = (error: unknown, requests: readonly Request[], options?: CallOptions): EtcdError => {
+    const isRefusal = error instanceof EtcdError && isCompacted(error);
+    if (!isRefusal || options?.skipsWal === true || !requests.some(({ revision }) => isWanted(revision))) {
       throw error;
     }
     return error;
@@ -31,7 +32,7 @@ export function createPastKv(past: Past, isWanted: (revision: number | undefined
   const range: KvApi['range'] = (request, options) =>
     stored()
       .range(request, options)
-      .catch((error: unknown) => readRange(past, request, takeRefusal(error, [request]), options));
+      .catch((error: unknown) => readRange(past, request, takeRefusal(error, [request], options), options));
   return {
     range,
     async *rangeStream(request, options) {
@@ -50,9 +51,9 @@ export function createPastKv(past: Past, isWanted: (revision: number | undefined
         return await stored().txn(request, options);
       } catch (error) {
         const ranges = listPlainRanges(request);
-        const refusal = takeRefusal(error, ranges);
+        const refusal = takeRefusal(error, ranges, options);
         // etcd has checked the permissions for all ranges. It may still have some of them, if their revisions differ.
-        const responses = ranges.every(({ revision }) => revision === ranges[0]?.revision)
+        const responses = (await areAllCompacted(stored(), ranges, options))
           ? await readRanges(past, ranges, refusal, options)
           : await Promise.all(ranges.map((each) => range(each, options)));
         return {
@@ -72,6 +73,23 @@ export function createPastKv(past: Past, isWanted: (revision: number | undefined
 function listPlainRanges({ compare = [], success = [] }: Partial<TxnRequest>): readonly Request[] {
   const ranges = success.flatMap(({ requestRange }) => requestRange ?? []);
   return compare.length === 0 && ranges.length === success.length ? ranges : [];
+}
+
+/** @param ranges etcd has refused at least one of them */
+async function areAllCompacted(
+  kv: KvApi,
+  ranges: readonly Request[],
+  options?: CallOptions,
+): Promise<boolean> {
+  const revisions = new Set(ranges.map(({ revision = 0 }) => revision));
+  if (revisions.size === 1) {
+    return true;
+  }
+  const newest = { key: ranges[0]?.key ?? new Uint8Array(), revision: Math.max(...revisions) };
+  return (
+    !revisions.has(0) &&
+    kv.range({ ...newest, countOnly: true, serializable: true }, options).then(() => false, isCompacted)
+  );
 }
 
 function requestAfter(request: Request, { kvs }: RangeResponse): Request {

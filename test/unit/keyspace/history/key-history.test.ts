@@ -7,7 +7,7 @@ import {
 } from '../../../../source/keyspace/history/key-history.js';
 import type { RangeFunction } from '../../../../source/keyspace/tree/listing.js';
 import { FakeHistory } from '../../../support/etcd/fake-history.js';
-import { portsOf, randomFrom } from '../../../support/etcd/fake-range.js';
+import { batchPortsOf, portsOf, randomFrom } from '../../../support/etcd/fake-range.js';
 import { scaleRounds } from '../../../support/rounds.js';
 import { testSeed } from '../../../support/seeded-random.js';
 
@@ -203,6 +203,88 @@ describe('random histories', () => {
       );
       assert.ok(end !== undefined, about);
       assert.ok(requests <= (steps.length + 1) * 60, `${about}: ${requests} requests, ${steps.length} steps`);
+    }
+  });
+});
+
+describe('prefetched versions', () => {
+  const seed = testSeed();
+  const random = randomFrom(seed);
+  /** The revisions of other keys before each version. */
+  const gaps: Readonly<Record<string, (version: number) => number>> = {
+    'no other key': () => 0,
+    'an even pace': () => 5,
+    'a random pace': () => Math.floor(-4 * Math.log(1 - random())),
+    bursts: () => (random() < 0.01 ? 500 : 0),
+    'a late burst': (version) => (version === 1 ? 20_000 : 0),
+    'an early burst': (version) => (version > 1_950 ? 300 : 0),
+  };
+
+  function fillStore(versions: number, gap: (version: number) => number, deletedShare = 0): FakeHistory {
+    const store = new FakeHistory();
+    for (let version = 0; version < versions; version += 1) {
+      for (let others = gap(version); others > 0; others -= 1) {
+        store.put('other', '');
+      }
+      store.put('k', String(version));
+      if (random() < deletedShare) {
+        store.delete('k');
+      }
+    }
+    return store;
+  }
+
+  async function readPrefetched(store: FakeHistory, expectedSteps: number, requestsMax = 10_000) {
+    const history = new KeyHistory({ key: 'k', requestsMax, expectedSteps }, batchPortsOf(store.range));
+    const steps: HistoryStep[] = [];
+    while (steps.length < expectedSteps && history.end === undefined) {
+      steps.push(...[await history.next()].filter((step) => step !== undefined));
+    }
+    return { steps, end: history.end, requests: history.cost.requests };
+  }
+
+  for (const [name, gap] of Object.entries(gaps)) {
+    test(`take few requests and few reads in vain, with ${name} (seed ${seed})`, async () => {
+      const store = fillStore(2_000, gap);
+      for (const [limit, requestsMax] of [
+        [2_000, 80],
+        [100, 50],
+      ] as const) {
+        store.requests.length = 0;
+        const { steps, requests } = await readPrefetched(store, limit);
+        assert.deepEqual(told(steps), truth(store, 1).slice(0, limit));
+        assert.ok(requests <= requestsMax, `${requests} requests for ${limit} versions`);
+        assert.ok(store.requests.length <= 2 * limit, `${store.requests.length} reads for ${limit} versions`);
+      }
+    });
+  }
+
+  test(`give the same steps and end as single reads, across deletions and compactions (seed ${seed})`, async () => {
+    for (let round = 0; round < scaleRounds(200); round += 1) {
+      const gap = Object.values(gaps)[round % 4] ?? (() => 0);
+      const store = fillStore(1 + Math.floor(random() * 500), gap, random() ** 4 / 2);
+      store.compacted = random() < 0.3 ? 0 : Math.floor(random() * store.revision);
+      const requestsMax = random() < 0.3 ? 200 : 10_000;
+      const single = await readAll(store.range, requestsMax);
+      const { steps, end, requests } = await readPrefetched(store, 10_000, requestsMax);
+      assert.deepEqual({ steps, end }, { steps: single.steps, end: single.end }, `round ${round}`);
+      assert.ok(requests <= single.requests + 16, `round ${round}: ${requests} of ${single.requests}`);
+    }
+  });
+
+  test('are read one by one if they are large', async () => {
+    const store = new FakeHistory();
+    const value = new Uint8Array(1_000_000);
+    for (let version = 0; version < 200; version += 1) {
+      store.put('k', value);
+    }
+    const history = new KeyHistory(
+      { key: 'k', requestsMax: 500, expectedSteps: 200 },
+      batchPortsOf(store.range),
+    );
+    for (let steps = 1; steps <= 100; steps += 1) {
+      await history.next();
+      assert.ok(store.requests.length <= steps + 8, `${store.requests.length} reads for ${steps} steps`);
     }
   });
 });
