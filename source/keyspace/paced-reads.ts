@@ -6,7 +6,10 @@ import type { ListingPorts } from './tree/listing.js';
 import { RangeBatch } from './tree/range-batch.js';
 
 /** Creates the reads of one command. They share one budget, so that the command does not load the cluster. */
-export function createPacedReads(client: EtcdClient, { now }: { readonly now: () => number }): ListingPorts {
+export function createPacedReads(
+  client: EtcdClient,
+  { now }: { readonly now: () => number },
+): ListingPorts & { readonly batch: RangeBatch } {
   return {
     range: (request, options) => client.kv.range(request, options),
     stream: (request, options) => client.kv.rangeStream(request, options),

@@ -4,7 +4,9 @@ import { bytesField } from '../../base/text/json-output.js';
 import { duration, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { ignoreDenied } from '../../etcd/client/read-failure.js';
 import { toPrefixRanges } from '../../keyspace/history/replay-revisions.js';
+import { CandidateReader } from '../../keyspace/leases/candidate-reader.js';
 import {
   addLockLeases,
   buildLockQueue,
@@ -13,10 +15,11 @@ import {
   type LockQueue,
 } from '../../keyspace/leases/locks.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
-import type { Discovery } from '../../keyspace/tree/discovery.js';
-import { DirectoryListing, type ListingPorts } from '../../keyspace/tree/listing.js';
+import type { Discovery, FoundKey } from '../../keyspace/tree/discovery.js';
+import { DirectoryListing } from '../../keyspace/tree/listing.js';
 import { type ListingCost, noCost } from '../../keyspace/tree/listing-cost.js';
 import { defaultSeparator, guessSeparator } from '../../keyspace/tree/separator.js';
+import { listChildren, readSmall, takeSmall } from '../../keyspace/tree/small-directories.js';
 import { registryLayout } from '../../kubernetes/codec/registry-children.js';
 import type { Command, CommandIo, Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
@@ -163,11 +166,21 @@ interface Entries {
   readonly queue: LockQueue | undefined;
 }
 
+interface Listed {
+  readonly discoveries: readonly Discovery[];
+  readonly isDone: boolean;
+  readonly isDenied: boolean;
+  readonly revision?: number | undefined;
+  /** The keys of each child, if all keys of the directory were read. */
+  readonly below?: ReadonlyMap<ByteString, readonly FoundKey[]>;
+}
+
 class TreeReader {
   readonly #client: EtcdClient;
   readonly #io: CommandIo;
   readonly #options: TreeOptions;
-  readonly #reads: ListingPorts;
+  readonly #reads: ReturnType<typeof createPacedReads>;
+  readonly #candidates: CandidateReader;
   cost: ListingCost = noCost;
   /** The first refusal. The command fails with it after it has shown the readable keys. */
   denial: Error | undefined;
@@ -179,43 +192,85 @@ class TreeReader {
     this.#io = io;
     this.#options = options;
     this.#reads = createPacedReads(client, io);
+    this.#candidates = new CandidateReader(this.#reads, io.signal, (keysRead) =>
+      this.#addCost({ ...noCost, requests: 1, keysRead }),
+    );
   }
 
-  async read(prefix: ByteString, level: number, total?: number): Promise<Entries> {
-    const listing = this.#listing(prefix, total);
+  /** @param keys all keys of the directory, if they were read already */
+  async read(
+    prefix: ByteString,
+    level: number,
+    total?: number,
+    keys?: readonly FoundKey[],
+  ): Promise<Entries> {
+    const { entriesMax, depth } = this.#options;
+    const listed: Listed =
+      keys === undefined
+        ? await this.#list(prefix, total)
+        : { ...listChildren(prefix, keys, this.separator), isDone: true, isDenied: false };
+    const { discoveries, isDone, isDenied, below, revision = this.#options.revision } = listed;
     const entries = new Map<ByteString, Entry>();
+    for (const discovery of discoveries) {
+      addEntry(entries, discovery);
+    }
+    const shown = [...entries.values()].slice(0, entriesMax);
+    const directories = shown.filter(({ directory }) => directory && level < depth);
+    await (below === undefined
+      ? this.#readDirectories(directories, level + 1)
+      : Promise.all(directories.map((entry) => this.#fill(entry, level + 1, below.get(entry.path)))));
+    const complete = isDone && entries.size <= entriesMax;
+    const mayBeLock =
+      complete && !isDenied && shown.length <= candidatesMax && !shown.some(({ directory }) => directory);
+    const queue = mayBeLock ? await this.#readQueue(discoveries, revision) : undefined;
+    return { entries: shown, complete, isDenied, queue };
+  }
+
+  async #list(prefix: ByteString, total: number | undefined): Promise<Listed> {
+    const listing = this.#listing(prefix, total);
     const discoveries: Discovery[] = [];
-    while (!listing.done && entries.size < this.#options.entriesMax) {
+    for (let children = 0; !listing.done && children < this.#options.entriesMax;) {
       for (const discovery of await listing.readDiscoveries(this.#io.signal)) {
-        addEntry(entries, discovery);
         discoveries.push(discovery);
+        children += Number(discovery.kind !== 'counted');
       }
     }
     this.#addCost(listing.cost);
     this.denial ??= listing.denial;
-    const shown = [...entries.values()].slice(0, this.#options.entriesMax);
-    for (const entry of shown.filter(({ directory }) => directory && level < this.#options.depth)) {
-      entry.children = await this.read(entry.path, level + 1, entry.count);
+    const { done: isDone, revision } = listing;
+    return { discoveries, isDone, isDenied: listing.denial !== undefined, revision };
+  }
+
+  async #readDirectories(directories: readonly Entry[], level: number): Promise<void> {
+    for (let at = 0; at < directories.length;) {
+      const { most } = this.#reads.batch;
+      // Only a listing can leave out the keys that the user may not read.
+      const small = this.denial === undefined ? takeSmall(directories.slice(at, at + most)) : [];
+      const some = directories.slice(at, at + Math.max(1, small.length));
+      const keys = small.length === 0 ? [] : await this.#readSmall(small);
+      await Promise.all(
+        some.flatMap((entry, index) => (keys[index] ? this.#fill(entry, level, keys[index]) : [])),
+      );
+      for (const entry of some.filter(({ children }) => children === undefined)) {
+        await this.#fill(entry, level, undefined);
+      }
+      at += some.length;
     }
-    const complete = listing.done && entries.size <= this.#options.entriesMax;
-    const isDenied = listing.denial !== undefined;
-    const mayBeLock =
-      complete && !isDenied && shown.length <= candidatesMax && !shown.some(({ directory }) => directory);
-    const queue = mayBeLock ? await this.#readQueue(discoveries, listing.revision ?? 0) : undefined;
-    return { entries: shown, complete, isDenied, queue };
+  }
+
+  async #readSmall(directories: readonly Entry[]): Promise<readonly (readonly FoundKey[] | undefined)[]> {
+    const { revision } = this.#options;
+    const read = await readSmall(directories, revision, this.#reads, this.#io.signal).catch(ignoreDenied);
+    this.#addCost(read?.cost ?? noCost);
+    return read?.keys ?? [];
+  }
+
+  async #fill(entry: Entry, level: number, keys: readonly FoundKey[] | undefined): Promise<void> {
+    entry.children = await this.read(entry.path, level, entry.count, keys);
   }
 
   async #readQueue(listed: readonly Discovery[], revision: number): Promise<LockQueue | undefined> {
-    const { signal } = this.#io;
-    const discoveries = await addLockLeases(listed, async (key) => {
-      await this.#reads.budget.waitForRequest(signal);
-      this.#addCost({ ...noCost, requests: 1, keysRead: 1 });
-      const response = this.#client.kv.range({ key, revision, serializable: true }, { signal });
-      return response.then(
-        ({ kvs }) => kvs[0],
-        () => undefined,
-      );
-    });
+    const discoveries = await addLockLeases(listed, (key) => this.#candidates.read(key, revision));
     return buildLockQueue(discoveries.flatMap((each) => (each.kind === 'leaf' ? each.found : [])));
   }
 

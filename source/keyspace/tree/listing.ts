@@ -58,11 +58,11 @@ const inFlightMax = 3;
  * ms. A put waits for one range of the request at most, never for all.
  */
 const visitsInOne = 100_000;
-const keysInOne = 1_024;
+export const keysInOne = 1_024;
 /** The minimum number of visits that justifies a separate request. */
 const visitsWorthOne = 8_000;
 /** Cost of a query in addition to the keys that the server visits, in visits. */
-const queryVisits = 20;
+export const queryVisits = 20;
 
 type Outcome =
   | { readonly kind: 'responded'; readonly responses: readonly RangeResponse[] }
