@@ -115,7 +115,11 @@ export class KeyPrinter {
       this.#noteTarget = undefined;
     }
     if (this.#kept === undefined) {
-      return (await this.#begin()).add(kvs);
+      const list = await this.#begin();
+      for (const part of splitPage(kvs)) {
+        await list.add(part);
+      }
+      return;
     }
     for (const kv of kvs) {
       this.#kept.push(maskOnTerminal(kv, this.#options, this.remarks));
@@ -150,6 +154,20 @@ export class KeyPrinter {
       yaml: (kv, index) => yamlDocument(kv, index, options, this.remarks),
     });
     return this.#list;
+  }
+}
+
+/** Formatting makes several copies of the values, so it takes about this many bytes at once. */
+const partBytes = 1_000_000;
+
+function* splitPage(kvs: readonly KeyValue[]): Generator<readonly KeyValue[], void> {
+  let [from, bytes] = [0, 0];
+  for (const [index, { value }] of kvs.entries()) {
+    bytes += value.length;
+    if (bytes >= partBytes || index === kvs.length - 1) {
+      yield kvs.slice(from, index + 1);
+      [from, bytes] = [index + 1, 0];
+    }
   }
 }
 

@@ -31,9 +31,9 @@ import { managedFieldsFlag } from '../shared/output/stored-value.js';
 import { type CommandPast, incompletePast, pastBackupsFlag } from '../shared/past.js';
 import { decodesValues, KeyPrinter } from './get-printer.js';
 
-/** Keys in the first request, which serves most calls alone. 128 values of etcd's default maximum fit one response. */
+/** Keys in the first request, which serves most calls alone. The values have unknown sizes, and must fit the memory. */
 const firstKeys = 2_000;
-const firstValues = 128;
+const firstValues = 32;
 
 const revisionFilters = [
   { name: 'min-create-rev', field: 'minCreateRevision', words: 'created at or after' },
