@@ -15,6 +15,7 @@ import { writeHint } from './shared/output/hint.js';
 /** `etcdscope` without a command: opens the inspector. */
 export const inspectCommand: Command = {
   name: '',
+  isOpenEnded: () => true,
   summary: 'open the inspector',
   operands: '',
   flags: inspectFlags,

@@ -18,6 +18,7 @@ import { exitOnUnhandledErrors, findLostOutput, processIo, Stopped } from '../co
 import { ProgressLine } from '../commands/shared/progress.js';
 import { setTypedLine } from '../commands/shared/repeat-command-line.js';
 import { runWithReplanning } from '../commands/shared/replan.js';
+import { endWaitingLine, startWaitingLine } from '../commands/shared/waiting-line.js';
 import { setReplayCostListener } from '../keyspace/history/replay/cost-listener.js';
 import { renderForCaller, setGivenFlags } from '../messages/caller.js';
 
@@ -32,7 +33,8 @@ export function main(argv: readonly string[]): Promise<number> {
   }
   const io = processIo();
   exitOnUnhandledErrors();
-  return runAndReport(argv, io);
+  startWaitingLine(io);
+  return runAndReport(argv, io).finally(endWaitingLine);
 }
 
 async function readWalForParent(): Promise<number> {
@@ -59,6 +61,9 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
   setTypedLine({ command, operands, flags, repeated });
   setReplayCostListener((sentence) => new ProgressLine(io).announce(sentence));
   setCommandRenderer((target, words) => renderForCaller({ program: 'etcdscope', target, words }));
+  if (command.raw === true || command.isOpenEnded?.({ operands, flags }) === true) {
+    endWaitingLine();
+  }
   if (command.raw === true) {
     debugLog?.event('command', { name: command.name, arguments: rest.length });
     return command.run({ operands, flags, rest, io });

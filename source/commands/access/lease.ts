@@ -100,7 +100,10 @@ const command = createActionCommand(
   },
 );
 
-export const leaseCommand = withConsistency(command, { actions: ['list', 'timetolive'] });
+export const leaseCommand = withConsistency(
+  { ...command, isOpenEnded: ({ operands }) => operands[0] === 'keep-alive' },
+  { actions: ['list', 'timetolive'] },
+);
 
 function parseLease({ operands: [text = ''] }: Invocation): bigint {
   return parseLeaseId(text, 'LEASE');

@@ -20,6 +20,7 @@ const [lock, elect] = [describeEntry('lock'), describeEntry('elect')];
 
 export const lockCommand: Command = {
   ...lock,
+  isOpenEnded: () => true,
   flags: [...lock.flags, ...sharedFlags],
   exitCodes: [
     { code: 0, meaning: 'the lock was released; with COMMAND, etcdscope exits with the code of COMMAND' },
@@ -42,6 +43,7 @@ export const lockCommand: Command = {
 
 export const electCommand: Command = {
   ...elect,
+  isOpenEnded: () => true,
   flags: [...elect.flags, ...sharedFlags],
   examples: {
     'etcdscope elect /election/app host-1 --dry-run': 'show the plan of a campaign',

@@ -49,6 +49,7 @@ const targetFlags = [
 
 export const copyCommand: Command = {
   name: 'copy',
+  isOpenEnded: ({ flags }) => !flags.has('once'),
   summary: 'copy keys to another cluster, and keep them in sync',
   description:
     'Replicates changes until you switch over, and then verifies that both clusters have the same keys. A key with a lease expires on the target too, but not before the copy ends or the source deletes it. To copy keys inside one cluster, use cp.',

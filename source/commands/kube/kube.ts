@@ -209,6 +209,8 @@ const serveFlags: readonly FlagSpec[] = [
 
 const command: Command = {
   name: 'kube',
+  isOpenEnded: ({ operands: [action = ''], flags }) =>
+    ['watch', 'logs', 'serve'].includes(action) ? !flags.has('once') : flags.has('watch'),
   summary: 'Kubernetes objects and their history, without an API server',
   operands:
     'get KIND [NAME...] | describe KIND [NAME...] | watch [KIND] [NAME...] | logs POD|KIND/NAME | history KIND/NAME | diff KIND/NAME | rollback KIND/NAME | undelete [KIND/NAME] | triage | storage | serve',

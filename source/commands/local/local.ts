@@ -18,6 +18,7 @@ import { createKeyringOpener } from '../shared/keyring.js';
 
 export const localCommand: Command = {
   name: 'local',
+  isOpenEnded: () => true,
   summary: 'start a local etcd cluster, and open the inspector on it',
   operands: '',
   connects: false,

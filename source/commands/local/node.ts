@@ -17,6 +17,7 @@ import { createConfirm } from './confirm-new-data.js';
 /** `etcdscope node`: a member in the foreground, with etcd's own flags. */
 export const nodeCommand: Command = {
   name: 'node',
+  isOpenEnded: () => true,
   summary: 'run an etcd-compatible member in the foreground',
   description: "It takes etcd's flags.",
   operands: "[etcd's flags]",

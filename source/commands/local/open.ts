@@ -23,6 +23,7 @@ import { backupsFlag, guessesFlag } from '../shared/salvage-flags.js';
 
 export const openCommand: Command = {
   name: 'open',
+  isOpenEnded: () => true,
   summary: "inspect a snapshot or a stopped member's data directory",
   description: 'The files are only read.',
   operands: 'FILE...',

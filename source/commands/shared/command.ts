@@ -124,6 +124,8 @@ export interface Command {
   readonly exitCodes?: readonly ExitCode[];
   /** True when the command only prints a list, so that a reader such as `head` may stop it with exit code 0. */
   readonly isListing?: (operands: readonly string[]) => boolean;
+  /** True when the command waits for events until it is stopped, so that its silence gets no progress line. */
+  readonly isOpenEnded?: (invocation: Pick<Invocation, 'operands' | 'flags'>) => boolean;
   /** @returns the exit code. Failures that end the command are thrown. */
   run(invocation: Invocation): Promise<number>;
 }

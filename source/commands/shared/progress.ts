@@ -2,10 +2,9 @@ import { byteSize } from '../../base/text/quantities.js';
 import { escapeRow, safeText } from '../../base/text/safe-text.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import type { CommandIo } from './command.js';
-import { type Control, writeWithoutWaiting } from './output/write.js';
+import { restartLine, writeWithoutWaiting } from './output/write.js';
 
 const everyMs = 200;
-const restartLine: Control = { control: '\r\x1b[K' };
 
 const screens = new WeakSet<CommandIo>();
 

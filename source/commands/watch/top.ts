@@ -64,6 +64,7 @@ const dimensions = [...changeDimensions, ...loadDimensions];
 
 const command: Command = {
   name: 'top',
+  isOpenEnded: ({ flags }) => !flags.has('since') && !flags.has('once'),
   summary: 'show what changes most, and which requests and clients load etcd',
   description:
     'By kind, prefix, writer or key, it counts the writes. By method, it counts all requests, including reads. By client, it shows the traffic of each client of the member on this host.',

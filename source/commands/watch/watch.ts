@@ -47,6 +47,7 @@ const podsInsteadNote = message`no key begins with "pods", so this runs ${onExam
 
 export const watchCommand: Command = {
   name: 'watch',
+  isOpenEnded: () => true,
   aliases: ['tail'],
   summary: 'stream the changes below a prefix, with a summary of each change',
   description:

@@ -11,9 +11,19 @@ export interface Control {
 
 export type Piece = string | Control;
 
+export const restartLine: Control = { control: '\r\x1b[K' };
+
 type Reject = (error: Error) => void;
 
 const pending = new Set<Reject>();
+
+type Observer = (chunk: string | Uint8Array) => void;
+
+const observers = new WeakMap<OutputStream, Observer>();
+
+/** Calls the observer before each write to the stream. It replaces an earlier observer. */
+export const observeWrites = (stream: OutputStream, observer: Observer): void =>
+  void observers.set(stream, observer);
 
 const renderPiece = (piece: Piece): string =>
   typeof piece === 'string' ? escapeLines(piece) : piece.control;
@@ -38,6 +48,7 @@ function flush(stream: OutputStream, chunk: string | Uint8Array): Promise<void> 
   if (chunk.length === 0) {
     return Promise.resolve();
   }
+  observers.get(stream)?.(chunk);
   return new Promise((resolve, reject) => {
     pending.add(reject);
     unwrapStream(stream).write(chunk, (error) => {
