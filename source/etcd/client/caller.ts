@@ -296,15 +296,26 @@ export class Caller {
     }
   }
 
+  /**
+   * A silent member costs one timeout, and not one for each probe. Its link keeps connecting, so the member is used as
+   * soon as it responds.
+   */
   async #pick(state: CallState, lastError: EtcdError | undefined): Promise<ReadyEndpoint> {
+    const [{ pool }, { endpoint }] = [this.#parts, state.options];
+    if (endpoint !== undefined && pool.isOverdue(endpoint, state.timeoutMs)) {
+      throw this.#abortError(state, undefined, lastError);
+    }
     try {
-      return await this.#parts.pool.pick({
-        endpoint: state.options.endpoint,
-        avoid: state.tried,
-        signal: state.signal,
-      });
+      return await pool.pick({ endpoint, avoid: state.tried, signal: state.signal });
     } catch (error) {
-      throw state.signal.aborted ? this.#abortError(state, undefined, lastError) : error;
+      if (!state.signal.aborted) {
+        throw error;
+      }
+      const failure = this.#abortError(state, undefined, lastError);
+      if (endpoint !== undefined && lastError === undefined && failure.kind !== 'cancelled') {
+        pool.noteVainWait(endpoint, state.timeoutMs);
+      }
+      throw failure;
     }
   }
 

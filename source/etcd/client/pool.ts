@@ -8,7 +8,7 @@ import type { ListedMember } from './cluster-vote.js';
 import type { ClientEnvironment } from './environment.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';
 import type { Identities } from './identities.js';
-import type { Link, ReadyEndpoint } from './link.js';
+import type { Link, LinkState, ReadyEndpoint } from './link.js';
 
 export interface PickOptions {
   /** Allows only this endpoint. */
@@ -48,6 +48,8 @@ export class Pool {
   /** Links to members outside the endpoints, opened when asked for and forgotten when they fail. */
   readonly #extraLinks = new Map<Endpoint, Link>();
   readonly #waiting = new Set<() => void>();
+  /** The longest time that a call has waited in vain for a link that is still connecting. */
+  readonly #vainWaitsMs = new WeakMap<LinkState, number>();
   readonly #listeners = new Set<(state: ConnectionState) => void>();
   readonly #silenceListeners = new Set<(endpoint: Endpoint) => void>();
   #current: Link | undefined;
@@ -149,8 +151,26 @@ export class Pool {
   }
 
   connectedSinceMs(endpoint: Endpoint): number | undefined {
-    const link = this.#links.find((each) => each.endpoint === endpoint) ?? this.#extraLinks.get(endpoint);
-    return link?.connectedSinceMs;
+    return this.#findLink(endpoint)?.connectedSinceMs;
+  }
+
+  /** Call this when a call has spent its whole timeout waiting for a connection to this endpoint. */
+  noteVainWait(endpoint: Endpoint, waitedMs: number): void {
+    const state = this.#findLink(endpoint)?.state;
+    if (state?.kind === 'connecting' && !this.isOverdue(endpoint, waitedMs)) {
+      this.#vainWaitsMs.set(state, waitedMs);
+    }
+  }
+
+  /** True if a call has already waited this long for the connection that is still being made. */
+  isOverdue(endpoint: Endpoint, timeoutMs: number): boolean {
+    const state = this.#findLink(endpoint)?.state;
+    const waitedMs = state && this.#vainWaitsMs.get(state);
+    return waitedMs !== undefined && waitedMs >= timeoutMs;
+  }
+
+  #findLink(endpoint: Endpoint): Link | undefined {
+    return this.#links.find((each) => each.endpoint === endpoint) ?? this.#extraLinks.get(endpoint);
   }
 
   listConnected(): readonly Endpoint[] {
@@ -242,7 +262,7 @@ export class Pool {
   }
 
   #findPinned(endpoint: Endpoint): ReadyEndpoint | EtcdError | undefined {
-    const link = this.#links.find((each) => each.endpoint === endpoint) ?? this.#extraLink(endpoint);
+    const link = this.#findLink(endpoint) ?? this.#openExtraLink(endpoint);
     switch (link.state.kind) {
       case 'ready':
         return { endpoint, client: link.state.client };
@@ -253,11 +273,7 @@ export class Pool {
     }
   }
 
-  #extraLink(endpoint: Endpoint): Link {
-    const known = this.#extraLinks.get(endpoint);
-    if (known !== undefined) {
-      return known;
-    }
+  #openExtraLink(endpoint: Endpoint): Link {
     const link = this.#parts.openLink(endpoint, () => this.#extraLinkChanged(link));
     this.#extraLinks.set(endpoint, link);
     link.start();

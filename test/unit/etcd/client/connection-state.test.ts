@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ConnectionState, WatchMessage } from '../../../../source/etcd/client/api.js';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
 import { bytes, connect, failure } from '../../../support/etcd/connect.js';
 import { haveEtcd } from '../../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../../support/etcd/start-etcd.js';
-import { eventually } from '../../../support/eventually.js';
+import { eventually, eventuallySucceeds } from '../../../support/eventually.js';
 
 test('the state follows the server down and back, and listeners can leave', async (t) => {
   if (!haveEtcd(t, '3.4')) {
@@ -77,3 +79,43 @@ test('a stopped process that keeps its connections is noticed, and its return to
     ['created', 'interrupted', 'created', 'events'],
   );
 });
+
+for (const isListed of [true, false]) {
+  test(`a silent member costs one timeout, ${isListed ? 'among' : 'outside'} the endpoints`, async (t) => {
+    if (!haveEtcd(t, '3.4')) {
+      return;
+    }
+    const etcd = await startEtcd({ version: '3.4', members: 3 });
+    t.after(etcd.stop);
+    const [pid = 0] = etcd.pids();
+    const [endpoint = '', ...others] = etcd.endpoints;
+    process.kill(pid, 'SIGSTOP');
+    await eventually('stopped', () => isStopped(pid));
+    const client = connect(t, { endpoints: isListed ? etcd.endpoints : others, dialTimeoutMs: 300_000 });
+    const ask = (timeoutMs: number, signal?: AbortSignal) =>
+      failure(client.maintenance.status({ endpoint, timeoutMs, signal, anyCluster: true }));
+    const waits = (call: Promise<unknown>) => Promise.race([call.then(() => false), nextTurn(true)]);
+
+    const cancelled = await ask(60_000, AbortSignal.timeout(10));
+    assert.equal(cancelled.kind, 'cancelled');
+    const first = ask(200);
+    assert.equal(await waits(first), true, 'a cancelled call proves nothing');
+    assert.equal((await first).kind, 'unreachable');
+    const second = ask(200);
+    assert.equal(await waits(second), false);
+    assert.equal((await second).message, (await first).message);
+    const longer = ask(400);
+    assert.equal(await waits(longer), true, 'a call with a longer timeout gives the member its time');
+    await longer;
+
+    process.kill(pid, 'SIGCONT');
+    await eventually('connected', () => client.connectedSinceMs(endpoint));
+    await eventuallySucceeds('its status', () => client.maintenance.status({ endpoint, timeoutMs: 400 }));
+  });
+}
+
+/** The threads of a process stop one after another. */
+const isStopped = (pid: number): boolean =>
+  readdirSync(`/proc/${pid}/task`).every((id) =>
+    readFileSync(`/proc/${pid}/task/${id}/stat`, 'utf8').includes(') T '),
+  );
