@@ -27,6 +27,9 @@ const firstProbeEntries = [
 /** The dynamic imports between that frame and the first key. */
 const firstKeyEntries = ['source/inspector/keys/effects/run.ts', 'source/etcd/client/client.ts'];
 
+/** `status` needs a few chunks of the largest areas, and scripts run it often. */
+const statusEntries = ['source/commands/cluster/status.ts'];
+
 /** Adds `chunk`, and all chunks that are evaluated with it, to `reached`. */
 function addReached(chunk, outputs, reached) {
   if (reached.has(chunk)) {
@@ -66,9 +69,9 @@ function areaOf({ inputs, entryPoint = 'source/base/' }) {
 }
 
 /**
- * What every start needs is the part `cli`. Every other area has five parts at most: `first-AREA` with what the
+ * What every start needs is the part `cli`. Every other area has six parts at most: `first-AREA` with what the
  * first frame needs, `probe-AREA` and `keys-AREA` with what the first probe or the first key adds, `client-AREA` with
- * what both add, and `AREA` with the rest.
+ * what both add, `status-AREA` with what `status` adds, and `AREA` with the rest.
  * @returns the part of each chunk
  */
 function assign(outputs) {
@@ -81,6 +84,7 @@ function assign(outputs) {
     'client-': probe.intersection(keys),
     'probe-': probe,
     'keys-': keys,
+    'status-': chunksNeededBy(statusEntries, outputs),
   });
   const stageOf = (chunk) => stages.find(([, chunks]) => chunks.has(chunk))?.[0] ?? '';
   const partOf = (chunk) => (always.has(chunk) ? 'cli' : stageOf(chunk) + areaOf(outputs[chunk]));
