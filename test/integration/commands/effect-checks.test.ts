@@ -331,14 +331,14 @@ for (const version of chooseVersions(etcdVersions)) {
   });
 
   testOn({ version }, 'a compaction stops a running deletion that has no snapshot', async (stage) => {
-    await stage.writeKeys('/a/', repeat(10_000, 1));
+    await stage.writeKeys('/a/', repeat(30_000, 1));
     await stage.succeed('import ~/keys.json --yes');
     const deletion = stage.run('del /a/ --prefix --yes');
     const { promise, resolve } = Promise.withResolvers<void>();
     stage.client.watch({ ...prefixRange(bytes('/a/')) }, ({ kind }) => kind === 'events' && resolve());
     await promise;
     await stage.compact();
-    assert.match(await deletion, /^refused: .* of 10,000 keys deleted; stopped, because .* compacted/u);
+    assert.match(await deletion, /^refused: .* of 30,000 keys deleted; stopped, because .* compacted/u);
     assert.ok((await stage.count('/a/')) > 0);
     assert.equal((await stage.succeed('del /a/ --prefix --dry-run')).includes('unfinished run'), false);
   });
@@ -424,7 +424,8 @@ for (const version of chooseVersions(etcdVersions)) {
         await tunnel.compactWhileCut(work);
         return running;
       };
-      await stage.writeKeys('/a/', repeat(4_000, 1));
+      // Smaller values would be deleted in so few transactions that the run could end before the outage.
+      await stage.writeKeys('/a/', repeat(4_000, 5_500));
       assert.match(await interrupt('import ~/keys.json'), /^exit 0/u);
       // The first batch deletes the newest write that the client has seen.
       await stage.put('/a/0', 'newest');
