@@ -56,6 +56,8 @@ export interface CountedDeletion {
   readonly count: number;
   /** The last revision at which one of them was written. */
   readonly lastWritten: number;
+  /** All keys in pages. Undefined if they are too many to keep, so that the run lists them again. */
+  readonly pages: readonly (readonly ByteString[])[] | undefined;
   /** The last keys. */
   readonly witnesses: readonly Witness[];
   readonly volume: WriteVolume;
@@ -71,6 +73,9 @@ export interface CountedDeletion {
 export const manyKeys = 1_000;
 
 const entriesMax = 20;
+/** The memory for the names of the keys, each with the overhead of a string. */
+const keptBytesMax = 32_000_000;
+const stringBytes = 32;
 
 /** Lists the keys at one revision. @throws EtcdError */
 export async function countDeletion(
@@ -86,7 +91,8 @@ export async function countDeletion(
   const entries = new Map<ByteString, number>();
   const listedMax = Math.max(entriesMax, listParts(selection).length);
   const found = new Set<KeySelection>();
-  let [listed, lastWritten, volume] = [0, 0, noWrites];
+  let [listed, lastWritten, volume, keptBytes] = [0, 0, noWrites, 0];
+  let pages: ByteString[][] | undefined = [];
   let witnesses: readonly Witness[] = [];
   // From 3.7 on, etcd leaves the lease out of a keys-only range.
   const withValues = count === 1;
@@ -101,6 +107,7 @@ export async function countDeletion(
     for (const { key, modRevision, lease } of page) {
       hasNoLease &&= lease === 0n;
       guard.add(key);
+      keptBytes += key.length + stringBytes;
       volume = addVolumes(volume, measureChange({ remove: key }));
       lastWritten = Math.max(lastWritten, modRevision);
       const entry = findEntry(selection, part, key, count);
@@ -114,6 +121,8 @@ export async function countDeletion(
       return early;
     }
     witnesses = [...witnesses, ...page].slice(-witnessesMax);
+    pages = keptBytes > keptBytesMax ? undefined : pages;
+    pages?.push(page.map(({ key }) => key));
     listed += page.length;
     ports.onProgress?.(`listed ${formatNumber(listed)} of ${formatCount(count, 'key')}`);
   }
@@ -127,6 +136,7 @@ export async function countDeletion(
         revision,
         count,
         lastWritten,
+        pages,
         witnesses,
         volume,
         ...verdict,
@@ -236,12 +246,13 @@ export const recallDeletion = (selection: KeySet, revision: number, total?: numb
   }) satisfies PlannedChange;
 
 function describeWork(
-  { selection, revision, count, volume, lastWritten, witnesses, hasNoLease }: CountedDeletion,
+  { selection, revision, count, volume, lastWritten, pages, witnesses, hasNoLease }: CountedDeletion,
   choice: SnapshotChoice,
 ): ChangeWork {
   const snapshot = choice.kind === 'none' ? undefined : { path: choice.path, revision: lastWritten };
   return {
     ...recallDeletion(selection, revision, count),
+    ...(pages && { list: () => pages.values().map((page) => page.map((remove) => ({ remove }))) }),
     revision,
     count,
     witnesses,

@@ -33,11 +33,13 @@ export interface KeyChange {
   readonly expected?: ReadonlyMap<ByteString, number>;
 }
 
-export function measureChange({ secondPut, ...change }: KeyChange): WriteVolume {
-  if (secondPut !== undefined) {
-    return addVolumes(measureChange(change), measureChange({ put: secondPut }));
-  }
-  const { put, remove = '', leaseHolder = '' } = change;
+export function measureChange(change: KeyChange): WriteVolume {
+  const { secondPut } = change;
+  const volume = measureFirstWrites(change);
+  return secondPut === undefined ? volume : addVolumes(volume, measureFirstWrites({ put: secondPut }));
+}
+
+function measureFirstWrites({ put, remove = '', leaseHolder = '' }: KeyChange): WriteVolume {
   // A request names each key several times.
   const requestBytes =
     (put?.value.length ?? 0) + 4 * ((put?.key.length ?? 0) + remove.length + leaseHolder.length) + 100;

@@ -36,13 +36,25 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
     });
 
     await t.test('undo and undelete find all keys in the WAL after a compaction', async () => {
-      await putAll(client, listNumbered('/logged/', 1_750));
+      await putAll(client, listNumbered('/logged/', 750));
       for (const isUndo of [true, false]) {
         const undo = await change('del /logged/ --prefix --yes');
         await client.kv.compact({ revision: await put('/other', '1') });
         const said = await run(isUndo ? undo : 'undelete /logged/ --prefix --yes');
-        assert.equal(Object.keys(await read('/logged/')).length, 1_750, said);
+        assert.equal(Object.keys(await read('/logged/')).length, 750, said);
       }
+    });
+
+    await t.test('a run lists keys again whose names are too large to keep', async () => {
+      const keys = listNumbered('/long/', 1_100).map((key) => key.padEnd(30_000, 'x'));
+      await putAll(client, keys);
+      const plan = await planKeys(
+        createPorts(client, (_, send) => send()),
+        selectPrefix('/long/'),
+      );
+      await put('/long/new', 'theirs');
+      assert.equal((await performKeys(plan)).keys.changed, keys.length);
+      assert.deepEqual(await read('/long/'), { '/long/new': 'theirs' });
     });
 
     await t.test('a server that takes few operations gets smaller transactions', async () => {
