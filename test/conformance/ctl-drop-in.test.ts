@@ -333,6 +333,37 @@ test('ctl adds to etcdctl', async (t) => {
   });
 });
 
+test('ctl get with a login sends the requests of etcdctl, and fails as etcdctl does', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const etcd = await startEtcd({ version: '3.6', auth: { rootPassword: 'secret' } });
+  t.after(etcd.stop);
+  await etcd.etcdctl('put', 'a', '1');
+  const listRequests = async () => {
+    const page = await (await fetch(`${etcd.endpoints[0]}/metrics`)).text();
+    return [...page.matchAll(/^grpc_server_started_total\{grpc_method="(\w+)".* (\d+)$/gmu)];
+  };
+  const observe = async (start: () => Promise<Ended>) => {
+    const before = await listRequests();
+    const { code, stdout } = await start();
+    const requests = (await listRequests()).flatMap(([, method, count], index) =>
+      Array(Number(count) - Number(before[index]?.[2])).fill(method),
+    );
+    return { code, stdout, requests };
+  };
+  const etcdctl = findEtcd('3.6')?.etcdctl ?? '';
+  const run = { argv: ['get', 'a', '--user', 'root:secret'] };
+  const expected = await observe(() => runProcess(etcdctl, etcd, run));
+  assert.deepEqual(expected.requests, ['Authenticate', 'Range']);
+  assert.deepEqual(await observe(() => runOurs(etcd, run)), expected);
+
+  process.kill(etcd.pids()[0] ?? 0, 'SIGSTOP');
+  const brief = { ...run, env: { ETCDCTL_DIAL_TIMEOUT: '1s', ETCDCTL_COMMAND_TIMEOUT: '1s' } };
+  const theirs = describeEnd(await runProcess(etcdctl, etcd, brief), etcd, 'no lease', brief);
+  assert.equal(describeEnd(await runOurs(etcd, brief), etcd, 'no lease', brief), theirs);
+});
+
 test('without endpoints, ctl takes the address and the certificates of this host’s member, and of no other', async (t) => {
   const authority = await createAuthority();
   t.after(authority.remove);

@@ -142,7 +142,11 @@ class Http2Connection implements BulkConnection {
     this.#nextStream += 2;
     this.#window -= grpcPrefixBytes + message.length;
     this.#open.set(stream, { end, onData: options?.onData, hasResponse: false });
-    const headers = this.#headerBlockOf(path);
+    const common = this.#headerBlockOf(path);
+    const headers =
+      options?.metadata === undefined
+        ? common
+        : Buffer.concat([common, buildHeaderBlock(Object.entries(options.metadata))]);
     const headersAt = this.#beginFrame(FrameType.HEADERS, Flag.END_HEADERS, stream, headers.length);
     this.#output.set(headers, headersAt);
     const lastFlags = options?.staysOpen === true ? 0 : Flag.END_STREAM;

@@ -1,13 +1,18 @@
 import {
+  AuthService,
   KVService,
   type RangeRequest,
   type RangeResponse,
 } from '../../../../proto/generated/etcdserverpb.js';
+import type { MethodDefinition } from '../../../../proto/wire.js';
+import type { BulkConnection } from '../../../etcd/client/api.js';
 import { openBulkConnection } from '../../../etcd/client/bulk-connection.js';
 import { parseEndpoint } from '../../../etcd/client/endpoint-address.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 import { createSecureConnection } from '../../../etcd/client/secure-connection.js';
 import type { Call } from '../command-line/command-table.js';
+import { ExitError, exitCodes } from '../exit-error.js';
+import { describeError } from './describe-error.js';
 import { type Settings, toUrl } from './settings.js';
 
 /** A bulk connection sends only small messages. */
@@ -17,8 +22,9 @@ const timerMsMax = 2 ** 31 - 1;
 
 /**
  * Reads a range from a single endpoint without grpc-js, whose loading takes longer than all else in a script's `get`.
- * @returns undefined if the regular client is needed: for a login, to wait for the member, or to explain a refusal
- * @throws EtcdError `timeout`
+ * The login gate lets a password go to that endpoint, because it is the only one.
+ * @returns undefined if the regular client is needed: to wait for the member, or to explain a refusal
+ * @throws EtcdError `timeout`, or ExitError if the time ends before the login
  */
 export async function readQuickly(
   request: Partial<RangeRequest>,
@@ -27,17 +33,10 @@ export async function readQuickly(
 ): Promise<RangeResponse | undefined> {
   const {
     endpoints: [endpoint, other],
-    options,
+    options: { tls, user },
   } = settings;
-  const message = KVService.range.request.encode(request);
   const hasLimits = flags.isGiven('max-request-bytes') || flags.isGiven('max-recv-bytes');
-  if (
-    endpoint === undefined ||
-    other !== undefined ||
-    options.user !== undefined ||
-    hasLimits ||
-    message.length > requestBytesMax
-  ) {
+  if (endpoint === undefined || other !== undefined || hasLimits) {
     return undefined;
   }
   const address = parseEndpoint(toUrl(endpoint, settings));
@@ -45,32 +44,42 @@ export async function readQuickly(
     Math.min(Math.max(Math.ceil(flags.duration('command-timeout')), 0), timerMsMax),
   );
   const signal = AbortSignal.any([io.signal, deadline]);
-  const target = { address, secure: createSecureConnection(options.tls), token: undefined };
+  const target = { address, secure: createSecureConnection(tls), token: undefined };
   const connection = await openBulkConnection(target, signal).catch(() => undefined);
   signal.addEventListener('abort', () => connection?.close());
-  const pieces: Buffer[] = [];
-  const onData = (piece: Buffer) => pieces.push(Buffer.from(piece));
-  const isOk =
-    connection !== undefined &&
-    (await new Promise((end) => connection.call(KVService.range.path, message, end, { onData })));
+  const login = user && (await send(connection, AuthService.authenticate, user, { hasleader: 'true' }));
+  const lacksLogin = user !== undefined && login === undefined;
+  const response = lacksLogin
+    ? undefined
+    : await send(connection, KVService.range, request, login ? { token: login.token } : {});
   connection?.close();
   io.signal.throwIfAborted();
+  if (response !== undefined || !deadline.aborted) {
+    return response;
+  }
+  const message = `get at ${address.endpoint} got no response in time.`;
+  const timeout = new EtcdError('timeout', message, 'deadline exceeded', address.endpoint);
+  throw lacksLogin ? new ExitError(exitCodes.badConnection, describeError(timeout)) : timeout;
+}
+
+/** Returns undefined for every failure. */
+async function send<Request, Response>(
+  connection: BulkConnection | undefined,
+  method: MethodDefinition<Request, Response>,
+  request: Partial<Request>,
+  metadata: Readonly<Record<string, string>>,
+): Promise<Response | undefined> {
+  const message = method.request.encode(request);
+  if (connection === undefined || message.length > requestBytesMax) {
+    return undefined;
+  }
+  const pieces: Buffer[] = [];
+  const onData = (piece: Buffer) => pieces.push(Buffer.from(piece));
+  const isOk = await new Promise((end) => connection.call(method.path, message, end, { onData, metadata }));
   const bytes = Buffer.concat(pieces.splice(0));
-  if (
-    isOk &&
+  const isWhole =
     bytes.length > grpcPrefixBytes &&
     bytes[0] === 0 &&
-    bytes.readUInt32BE(1) === bytes.length - grpcPrefixBytes
-  ) {
-    return KVService.range.response.decode(bytes.subarray(grpcPrefixBytes));
-  }
-  if (deadline.aborted) {
-    throw new EtcdError(
-      'timeout',
-      `get at ${address.endpoint} got no response in time.`,
-      'deadline exceeded',
-      address.endpoint,
-    );
-  }
-  return undefined;
+    bytes.readUInt32BE(1) === bytes.length - grpcPrefixBytes;
+  return isOk && isWhole ? method.response.decode(bytes.subarray(grpcPrefixBytes)) : undefined;
 }
