@@ -34,6 +34,19 @@ async function deleteAll({ client }: UndoStage, prefix: string, afterPlan = asyn
 testOnBundledServer('a deletion guards ranges', {
   'generated deletions end as in the model': (stage) => playDeletions(stage, testSeed(), scaleRounds(20)),
 
+  'the first and the last key of a range stay if they are written right after the plan': async (stage) => {
+    for (const index of [100, 299]) {
+      const keys = listNumbered(`/edge-${index}/`, 300);
+      const edge = keys.slice(index, index + 1);
+      await putAll(stage.client, keys);
+      const sizes = await deleteAll(stage, `/edge-${index}/`, () => putAll(stage.client, edge));
+      assert.deepEqual(
+        [sizes, Object.keys(await stage.read(`/edge-${index}/`))],
+        [[100, 200, 100, 100], edge],
+      );
+    }
+  },
+
   'small values need few transactions, and each has enough keys for a seal': async (stage) => {
     await putAll(stage.client, listNumbered('/small/', 4_505));
     const sizes = await deleteAll(stage, '/small/');

@@ -168,6 +168,7 @@ describe('a history without a base', () => {
         scene.put('/jobs/2');
       }
       scene.cluster.apply({ txn });
+      scene.endEmptyLease();
       scene.renew(30);
     }
     assert.equal(await scene.countMissingAfter(revision), 0);
