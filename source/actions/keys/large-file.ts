@@ -3,6 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { readFlags } from '../../../node-core/shared/bounded-read.js';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { loadCrypto } from '../../../node-core/shared/lazy-builtins.js';
+import { sweepBuffers } from '../../base/heap-bounds.js';
 import type { ByteSource } from '../../base/text/json-reader.js';
 import { CheckFailure } from '../plans/effects/batch-checks.js';
 
@@ -60,6 +61,7 @@ export class LargeFile implements ByteSource {
   }
 
   #readBlock(index: number): Buffer {
+    sweepBuffers(blockBytes);
     const block = this.#tryRead(index * blockBytes);
     const hash = block && loadCrypto().hash('sha256', block);
     if (block === undefined || hash === undefined || hash !== (this.#hashes[index] ?? hash)) {

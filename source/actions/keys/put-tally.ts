@@ -1,7 +1,8 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
-import type { ByteString } from '../../base/bytes/byte-string.js';
+import { type ByteString, keyAfter, toBytes } from '../../base/bytes/byte-string.js';
 import { classifyKey } from '../../base/credentials/names.js';
 import { byteSize, formatCount, formatNumber, hexLease } from '../../base/text/quantities.js';
+import { ignoreDenied } from '../../etcd/client/read-failure.js';
 import { isSecretKey } from '../../kubernetes/codec/registry-key.js';
 import { previewChange } from '../edit/preview.js';
 import { nameKey } from '../edit/selection.js';
@@ -25,6 +26,9 @@ export interface ComparedPut {
 
 const isNeedless = ({ change, found }: ComparedPut): boolean => isSameContent(found, change.put);
 
+/** Fewer keys are read in one request anyway. */
+const countedKeysMin = 100;
+
 /** Reads the keys that the puts would write. @param revision 0 for the newest */
 export async function* compareWithTargets(
   ports: KeysPorts,
@@ -32,11 +36,36 @@ export async function* compareWithTargets(
   revision: number,
 ): AsyncGenerator<readonly ComparedPut[]> {
   const reader = new KeyReader(ports);
+  // A count visits all keys of its range, so the first range that has a key ends the counting.
+  let mayBeEmpty = true;
   for await (const page of pages) {
+    if (mayBeEmpty && page.length >= countedKeysMin) {
+      mayBeEmpty = await isRangeEmpty(ports, page, revision);
+      if (mayBeEmpty) {
+        yield page.map((change) => ({ change, found: undefined }));
+        continue;
+      }
+    }
     for await (const part of reader.read(page, ({ put }) => [put.key, revision])) {
       yield part.map(([change, found]) => ({ change, found }));
     }
   }
+}
+
+/** True if the cluster has no key from the lowest to the highest target of the page. */
+async function isRangeEmpty(
+  { client, reads, signal }: KeysPorts,
+  page: readonly PutChange[],
+  revision: number,
+): Promise<boolean> {
+  const keys = page.map(({ put }) => put.key).sort();
+  const range = { key: toBytes(keys[0] ?? ''), rangeEnd: toBytes(keyAfter(keys.at(-1) ?? '')) };
+  await reads.budget.waitForRequest(signal);
+  const counted = await client.kv
+    .range({ ...range, revision, countOnly: true }, { signal, unexplained: true })
+    .catch(ignoreDenied);
+  reads.budget.countKeysVisited(counted?.count ?? 0);
+  return counted?.count === 0;
 }
 
 const previewKeysMax = 20;

@@ -274,6 +274,28 @@ const cases: Readonly<Record<string, (cluster: Cluster, t: TestContext) => Promi
     assert.equal(await takesYes(selectPrefix('/a/'), '/b/'), false);
   },
 
+  'an import counts the keys of an empty range at once, and still finds each target in it': async (
+    cluster,
+    t,
+  ) => {
+    const keys = Object.fromEntries(
+      Array.from({ length: 2_500 }, (_, index) => [`/n/${9_999 - index}`, 'new']),
+    );
+    const describe = async () => {
+      const planned = await cluster.planImport(keys);
+      assert.ok(planned.kind === 'plan');
+      return planned.plan.happens[0];
+    };
+    const { mock } = t.mock.method(cluster.client.kv, 'txn');
+    assert.match(String(await describe()), /^2,500 new keys, 0 replaced/u);
+    assert.equal(mock.callCount(), 0);
+    for (const key of ['/n/7500', '/n/8999']) {
+      await cluster.put({ [key]: 'old' });
+      assert.match(String(await describe()), /^2,499 new keys, 1 replaced/u);
+      await cluster.client.kv.deleteRange(allKeys);
+    }
+  },
+
   'undelete keeps each key that exists again, and restores the others': async (cluster) => {
     const planned = await cluster.planUndelete({ '/1': 0n, '/2': 0n, '/3': 0n });
     await cluster.put({ '/2': 'theirs' });
