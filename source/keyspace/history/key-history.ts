@@ -3,12 +3,10 @@ import type { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
-import type { ListingPorts } from '../tree/listing.js';
 import { type AbsenceFound, AbsenceSearch, middle, type Presence } from './absence-search.js';
 import { findLifeEnd } from './log/find-life-end.js';
-import type { Past } from './log/past.js';
 import { BeyondReachError, UnknownPastError } from './log/past-errors.js';
-import { VersionPrefetch } from './version-prefetch.js';
+import { type HistoryPorts, VersionPrefetch } from './version-prefetch.js';
 
 export type HistoryStep =
   | { readonly kind: 'written'; readonly kv: KeyValue }
@@ -56,11 +54,6 @@ export interface HistoryStart {
   readonly requestsMax: number;
   /** The number of steps that the caller expects to take. Their versions are prefetched if the ports have a batch. */
   readonly expectedSteps?: number;
-}
-
-export interface HistoryPorts extends ListingPorts {
-  /** The WAL from which `range` continues past the compaction. */
-  readonly past?: Past | undefined;
 }
 
 /** The server's responses contradict each other. Without this error the history would be read forever. */

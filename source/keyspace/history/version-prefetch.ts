@@ -10,9 +10,15 @@ import type { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { isCompacted, isUnknownPast } from '../../etcd/client/read-failure.js';
 import { bytesOfVisit, ResponseSize } from '../../etcd/client/response-size.js';
+import type { ListingPorts } from '../tree/listing.js';
 import type { RangeBatch } from '../tree/range-batch.js';
 import { middle } from './absence-search.js';
-import type { HistoryPorts } from './key-history.js';
+import type { Past } from './log/past.js';
+
+export interface HistoryPorts extends ListingPorts {
+  /** The WAL from which `range` continues past the compaction. */
+  readonly past?: Past | undefined;
+}
 
 /** The intended number of versions in a chain. Each chain may cost one read that finds no new version. */
 const chainVersions = 8;
