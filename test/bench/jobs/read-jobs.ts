@@ -24,11 +24,12 @@ const keysAndValues = `jq -r '.kvs[] | .key, .value'`;
 const firstKey = `etcdctl get /data/ --prefix --keys-only --limit 1 | head -1 >key`;
 const countMatches = String.raw`grep -oP '\d+(?= match\w* · searched all)' out`;
 const searched = /· searched all/u;
-const hashRestored = 'etcdutl hashkv restored/member/snap/db';
-const restore = { prepare: 'rm -rf restored', result: hashRestored };
+/** Our reader checks both sides, because `etcdutl hashkv` crashes on a key with a lease. */
+const listRestored = 'etcdscope get /data/ --prefix --limit 0 -w json --file restored';
+const restore = { prepare: 'rm -rf restored', result: listRestored };
 const defragment = {
   prepare: 'rm -rf restored; etcdutl snapshot restore backup.db --data-dir restored',
-  result: hashRestored,
+  result: listRestored,
 };
 const save = { prepare: 'rm -f saved.db', result: 'etcdutl snapshot status saved.db -w json | jq .totalKey' };
 const describeSnapshot = `jq '.hash, .revision, .totalKey' out`;
