@@ -145,7 +145,8 @@ export class KeyHistory {
   }
 
   async #readPrefetched(signal: AbortSignal | undefined): Promise<RangeResponse | undefined> {
-    const response = this.#newer && (await this.#prefetch?.readBefore(this.#newer, this.#stepsLeft, signal));
+    const newer = this.#newer && { ...this.#newer, seenAt: this.#readable };
+    const response = newer && (await this.#prefetch?.readBefore(newer, this.#stepsLeft, signal));
     if (response === undefined) {
       return undefined;
     }

@@ -31,6 +31,8 @@ interface SeenVersion extends Pick<KeyValue, 'version' | 'modRevision'> {
   readonly seenAt: number;
 }
 
+type NewestVersion = KeyValue & SeenVersion;
+
 /** A cache of responses by revision. A wrong estimate costs a read, but cannot change a history. */
 export class VersionPrefetch {
   readonly #ports: HistoryPorts;
@@ -53,7 +55,7 @@ export class VersionPrefetch {
    * @param wanted the number of older versions that the caller may need
    */
   async readBefore(
-    newer: KeyValue,
+    newer: NewestVersion,
     wanted: number,
     signal: AbortSignal | undefined,
   ): Promise<RangeResponse | undefined> {
@@ -66,7 +68,7 @@ export class VersionPrefetch {
   }
 
   async #prefetch(
-    newer: KeyValue,
+    newer: NewestVersion,
     wanted: number,
     readsMax: number,
     signal: AbortSignal | undefined,
@@ -125,11 +127,11 @@ export class VersionPrefetch {
 
 /** Yields the revisions that continue the chains, newest first. Long gaps between two versions get new chains. */
 function* chooseRevisions(
-  newest: KeyValue,
+  newest: SeenVersion,
   seen: readonly SeenVersion[],
   oldestVersion: number,
 ): Generator<number, void> {
-  let newer: Omit<SeenVersion, 'seenAt'> = newest;
+  let newer = newest;
   for (const older of seen) {
     if (newer.version <= oldestVersion) {
       return;
@@ -138,12 +140,17 @@ function* chooseRevisions(
     if (before > older.seenAt) {
       yield before;
       const missing = newer.version - older.version - 1;
-      const revisionsPerVersion = (before - older.seenAt) / missing;
-      const wanted = Math.min(missing, newer.version - oldestVersion);
+      // If the key has slowed down, the mean would lead many chains to the same version.
+      const revisionsPerVersion = Math.max((before - older.seenAt) / missing, newer.seenAt - before);
+      const wanted = Math.min(
+        missing,
+        (before - older.seenAt) / revisionsPerVersion,
+        newer.version - oldestVersion,
+      );
       for (let skipped = chainVersions; skipped < wanted; skipped += chainVersions) {
         yield before - Math.floor(skipped * revisionsPerVersion);
       }
     }
-    newer = older;
+    newer = older.modRevision < newer.modRevision ? older : newer;
   }
 }
