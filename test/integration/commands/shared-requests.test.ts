@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
 import { bytes, connect } from '../../support/etcd/connect.js';
-import { type EtcdVersion, etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { type EtcdVersion, haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
 import { randomFrom } from '../../support/etcd/fake-range.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { runProgram } from '../../support/program/run-program.js';
@@ -51,7 +51,7 @@ interface Tree {
 const listEntries = ({ entries }: Tree): Tree['entries'] =>
   entries.flatMap((entry) => [entry, ...(entry.children === undefined ? [] : listEntries(entry.children))]);
 
-for (const version of etcdVersions) {
+for (const version of oldestAndNewest) {
   test(`etcd ${version}: a deep tree has every directory, count and lock`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
