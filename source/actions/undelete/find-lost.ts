@@ -1,6 +1,6 @@
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { compareTexts } from '../../base/collections.js';
-import { byteSize, formatNumber } from '../../base/text/quantities.js';
+import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
 import { findProbeKey } from '../../etcd/client/probe-key.js';
@@ -156,6 +156,7 @@ async function compareRanges(request: LostRequest, ports: UndeletePorts): Promis
   if (request.scope.kind === 'key' && deleted.length === 0) {
     return explainNoDeletion(request.scope.key, request.past, since, ports);
   }
+  ports.onProgress?.(`Reading ${formatCount(deleted.length, 'deleted key')}`);
   const existing = await findExisting(deleted, newest, ports);
   const stays = (key: ByteString): boolean => !isLeaving && existing.has(key);
   const wanted = await collectKeys(readPast(deleted.filter((key) => !stays(key))));
