@@ -3,7 +3,7 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { prepareImport } from '../../actions/keys/import-plan.js';
 import { type KeyFile, keyFileBytesMax, parseKeyFile } from '../../actions/keys/key-file.js';
 import { LargeFile } from '../../actions/keys/large-file.js';
-import { boundHeap } from '../../base/heap-bounds.js';
+import { boundTransferHeap } from '../../base/heap-bounds.js';
 import { byteSize } from '../../base/text/quantities.js';
 import { inputName, readInput } from '../read/decode-input.js';
 import type { Command, CommandIo } from '../shared/command.js';
@@ -56,7 +56,7 @@ export const importCommand: Command = {
 
 export async function readKeyFile(operand: string, allowsEmpty: boolean, io: CommandIo): Promise<KeyFile> {
   const tooLarge = `it is larger than ${byteSize(keyFileBytesMax)}; export smaller prefixes, or see etcdscope copy --help`;
-  boundHeap();
+  boundTransferHeap();
   try {
     return await withProgress(io, async (task) => {
       const large = operand === '-' ? undefined : await LargeFile.open(operand, keyFileBytesMax, task.signal);
