@@ -61,6 +61,8 @@ const batchBytesMax = 500_000;
 /** A batch that takes longer makes the next one smaller: etcd reads each value that it compares. */
 const slowBatchMs = 250;
 const pauseMaxMs = 1_000;
+/** Other writes wait for about half of a range's request. Both sides spend the rest on encoding and decoding its keys. */
+const rangePauseShare = 0.5;
 
 const pastTenses = {
   delete: 'deleted',
@@ -74,7 +76,7 @@ export function describeBatches(count: number, canDelete = false): string {
   const keysMax = canDelete ? rangeKeysMax : batchKeysMax;
   return count <= batchKeysMax
     ? ''
-    : ` In transactions of up to ${formatNumber(keysMax)} keys, each followed by a pause of its own duration. The same command resumes after an interruption.`;
+    : ` In transactions of up to ${formatNumber(keysMax)} keys, each followed by a pause. The same command resumes after an interruption.`;
 }
 
 export function createKeysStep(work: ChangeWork, ports: KeysPorts): KeysStep {
@@ -253,7 +255,7 @@ class ChangeRun {
       ofBytes: count,
       inWords: this.#describeCount(),
     });
-    this.#pauseEndMs = this.#ports.nowMs() + tookMs;
+    this.#pauseEndMs = this.#ports.nowMs() + (deletion === undefined ? tookMs : tookMs * rangePauseShare);
     return isCommitted ? waiting.slice(batch.length) : waiting;
   }
 
