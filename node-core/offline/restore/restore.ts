@@ -166,11 +166,11 @@ async function makeDatabase(path: string, place: SnapshotPlace, options: Restore
     }
     const onEntries = (entries: number) => onProgress({ step: 'reading', entries });
     const copy = await openDatabase(await readFromFile(file), 'scan');
-    const contents = await readContents(copy, {
-      signal,
-      onProgress: onEntries,
-      knownKeys: saved?.keys,
-    });
+    // The disk writes the copy while the CPU checks it.
+    const [contents] = await Promise.all([
+      readContents(copy, { signal, onProgress: onEntries, knownKeys: saved?.keys }),
+      file.sync(),
+    ]);
     requireKnownVersion(contents.meta);
     const edits = editsFor(cluster.members, place, contents, bumpRevision);
     const auth = options.withoutAuth === true ? await readAuthTurnedOff(copy) : undefined;
