@@ -13,6 +13,8 @@ export interface Side {
   readonly mayHaveMore?: boolean | undefined;
   /** The wall time of its last write, in milliseconds. */
   readonly writtenAtMs?: number | undefined;
+  /** The wall time at which its database was created, in milliseconds. Only comparable on one host. */
+  readonly createdAtMs?: number | undefined;
   readonly hadLeader?: boolean | undefined;
   /** True if a quorum serves it now. */
   readonly isServing?: boolean | undefined;
@@ -55,7 +57,11 @@ const rules = [
   [
     'started-empty',
     (one, other, history) =>
-      history === 'disjoint' && rescuedAt(other) === 0 && isAbove(one.revision, other.revision),
+      history === 'disjoint' &&
+      rescuedAt(other) === 0 &&
+      isAbove(one.revision, other.revision) &&
+      // A cluster that has started empty soon passes the revision of a small cluster.
+      !isAbove(one.createdAtMs, other.createdAtMs),
   ],
   [
     'rescue',

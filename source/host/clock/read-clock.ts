@@ -17,15 +17,17 @@ const timedatectlTimeoutMs = 3_000;
 
 export async function readClock(
   host: HostFiles,
-  etcd: MemberDirectories | undefined,
+  members: readonly MemberDirectories[],
   nowMs: number,
 ): Promise<ClockEvidence> {
-  const member = `${etcd?.dataDirectory ?? '/var/lib/etcd'}/member`;
+  const directories = (members.length > 0 ? members : [undefined]).flatMap((etcd) => {
+    const member = `${etcd?.dataDirectory ?? '/var/lib/etcd'}/member`;
+    return [etcd?.walDirectory ?? `${member}/wal`, `${member}/snap`];
+  });
   const [stamps, uptime, ...files] = await Promise.all([
     readWrites(host, bootStamps),
     readText(host, '/proc/uptime'),
-    listFiles(host, etcd?.walDirectory ?? `${member}/wal`, 1),
-    listFiles(host, `${member}/snap`, 1),
+    ...directories.map((directory) => listFiles(host, directory, 1)),
     findRoot(host).then((root) => listFiles(host, root, 3, /^kube-system_(?:etcd|kube)-/u)),
     listFiles(host, '/var/log/journal', 2),
   ]);

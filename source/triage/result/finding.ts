@@ -42,6 +42,8 @@ export interface Finding<Rule extends RuleId = RuleId> {
   readonly explainsSlowness?: true;
   /** The symptoms because of which this finding was raised from `ok` to a warning. It is not in the JSON. */
   readonly raisedBy?: readonly Finding[];
+  /** On a host with several members, the key of the installation that its steps concern. It is not in the JSON. */
+  readonly installation?: string | undefined;
   /** The static pod of this host that it is about. It is not in the JSON. */
   readonly program?: string | undefined;
   /** The object of Kubernetes that it is about, or the first of several. It is not in the JSON. */

@@ -58,8 +58,7 @@ function loadPair(pair: ClientPair, { source }: Candidate, host: HostFiles, nowM
     value: pair.certificate,
     source,
     renewal: pair.renewal,
-    readClock: async () =>
-      (await import('../../../host/clock/read-clock.js')).readClock(host, undefined, nowMs),
+    readClock: async () => (await import('../../../host/clock/read-clock.js')).readClock(host, [], nowMs),
   };
   return readClientCertificate(file, { value: pair.key, source }, host.read, nowMs);
 }

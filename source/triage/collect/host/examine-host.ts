@@ -16,10 +16,16 @@ import { readLoadedState } from '../../../host/systemd/loaded-state.js';
 import type { ClusterEvidence, HostEvidence, LocalInstallation } from '../../evidence/cluster/evidence.js';
 import { isRunning, isUnstarted } from '../../evidence/cluster/responding-members.js';
 import { listUnreachedEndpoints } from '../../evidence/host/missed-listener.js';
-import { changeLocal, findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
+import {
+  changeLocal,
+  findLocal,
+  findMemberOnHost,
+  hasSeveralLocal,
+  listLocalViews,
+} from '../../evidence/host/own-member.js';
 import { explainFullDisks, readDisks } from '../disk/data-disk.js';
 import { findHungDisk } from '../disk/hung-disk.js';
-import { addResults, probeEachInstallation } from './each-installation.js';
+import { addResults, type ProbeFields, probeEachInstallation } from './each-installation.js';
 import { type ExaminedHost, needsDataExamination } from './host-report.js';
 
 export interface ExaminationPorts {
@@ -39,18 +45,29 @@ export async function examineHost(
 ): Promise<ExaminedHost> {
   const hung = await probeEachInstallation(evidence, undefined, (view) => examineHungDisk(host, view, ports));
   const checked = addResults(evidence, [hung]);
-  const { etcd, hungDisk } = findLocal(checked) ?? {};
+  const { installations = [] } = checked;
+  const hungDisk = installations.some((each) => each.hungDisk !== undefined);
   const gap = { probe: 'checking the clock', hides: 'host' } as const;
-  // The check of the clock reads the times of this member's files.
-  const clock = hungDisk ? undefined : observe(gap, readClock(host, etcd, ports.nowMs()), clockTimeoutMs);
-  const examined = await probeEachInstallation(checked, undefined, (view) =>
-    examineInstallation(host, view, ports),
-  );
+  // The check of the clock reads the times of the members' files.
+  const members = installations.flatMap(({ etcd }) => etcd ?? []);
+  const clock = hungDisk ? undefined : observe(gap, readClock(host, members, ports.nowMs()), clockTimeoutMs);
+  const examined = await Promise.all([
+    probeEachInstallation(checked, undefined, (view) => examineInstallation(host, view, ports)),
+    compareMembers(host, checked),
+  ]);
   const missedListener = hungDisk ? undefined : await examineListeners(host, evidence, ports.nowMs());
   return {
     host: { ...evidence.host, ...(missedListener && { missedListener }), clock: await clock },
-    installations: addResults(checked, [examined]).installations ?? [],
+    installations: addResults(checked, examined).installations ?? [],
   };
+}
+
+async function compareMembers(host: HostFiles, evidence: ClusterEvidence): Promise<ProbeFields> {
+  if (!hasSeveralLocal(evidence) || !listLocalViews(evidence).some(needsDataExamination)) {
+    return {};
+  }
+  const { compareLocalData } = await import('../data-directories/compare-local.js');
+  return { local: await compareLocalData(host, evidence.installations ?? []) };
 }
 
 async function examineHungDisk(

@@ -245,6 +245,8 @@ export interface LocalInstallation {
    * member does not serve.
    */
   readonly stored?: ProbeResult<StoredCluster | undefined> | undefined;
+  /** Its database next to the other local databases. Only read if the host has several members, and one does not serve. */
+  readonly comparison?: LocalComparison | undefined;
   /** Set while the member's disk completes no I/O. Nothing else on it is read then. */
   readonly hungDisk?: StartCause | undefined;
   /** Data directories next to the member's that somebody may be about to use. Searched when `stored` is read. */
@@ -293,6 +295,13 @@ export interface LocalInstallation {
   readonly runs?: (ProbeResult<RunRecord> & { readonly readAtMs: number }) | undefined;
   /** Undefined for an etcd of another cluster, and until the checks have run. */
   readonly checks?: HostChecks | undefined;
+}
+
+export interface LocalComparison {
+  /** The wall time at which the database was created, in milliseconds. Undefined if the file system does not record it. */
+  readonly createdAtMs: number | undefined;
+  /** The installations whose history contradicts this history. `isDisjoint` is true if no common past was found. */
+  readonly conflicts: readonly { readonly key: string | undefined; readonly isDisjoint: boolean }[];
 }
 
 /** A store without Raft, such as kine. Its endpoints stand in for members, and only their size and revision are real. */

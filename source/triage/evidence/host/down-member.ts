@@ -9,6 +9,7 @@ import { findFailure, findValue, type ProbeFailure } from '../../../host/probe-r
 import { isDefragmenting } from '../cluster/defragmentation.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import { findVoters, mayBeHealthy, newestRevision } from '../cluster/responding-members.js';
+import { contradictsServing } from '../data-directories/local-data.js';
 import { hasNoWrites } from '../data-directories/own-data.js';
 import { findRivalOfData } from '../split-brain/sides.js';
 import { isOutOfConnections, needsReplacementData, type StartCause } from '../start/cause.js';
@@ -127,7 +128,7 @@ function classifyData(evidence: ClusterEvidence, member: MemberEvidence | undefi
     evidence.quorumRead.known &&
     local?.isListening === false &&
     isAhead(stored.revision, newestRevision(evidence));
-  return hasLaterWrites ? 'ahead' : 'intact';
+  return hasLaterWrites || contradictsServing(evidence) ? 'ahead' : 'intact';
 }
 
 export function describeData(evidence: ClusterEvidence, down: Pick<DownMember, 'etcd' | 'data'>): string {

@@ -49,6 +49,12 @@ export const listLocalViews = cacheLast((evidence: ClusterEvidence): readonly Cl
   return installations.length > 1 ? installations.map((_, focus) => ({ ...evidence, focus })) : [evidence];
 });
 
+export const hasSeveralLocal = ({ installations = [] }: ClusterEvidence): boolean => installations.length > 1;
+
+/** Returns the view in which the member is "this host's member". Undefined for a member on another host. */
+export const findViewOf = (evidence: ClusterEvidence, member: MemberEvidence): ClusterEvidence | undefined =>
+  listLocalViews(evidence)[listLocalMembers(evidence).indexOf(member)];
+
 /** The member of each installation, in their order. */
 const listLocalMembers = cacheLast((evidence: ClusterEvidence): readonly (MemberEvidence | undefined)[] =>
   (evidence.installations ?? []).map((local) => identifyMember(evidence, local)),

@@ -32,7 +32,11 @@ export function joinLocalFindings<Id extends RuleId>(
   judged: readonly { readonly view: ClusterEvidence; readonly findings: readonly Finding<Id>[] }[],
 ): readonly Finding<Id>[] {
   const all = judged.flatMap(({ view, findings }) =>
-    findings.map((finding) => ({ view, name: nameLocal(view), finding })),
+    findings.map((finding) => ({
+      view,
+      name: nameLocal(view),
+      finding: { installation: findLocal(view)?.key, ...finding },
+    })),
   );
   const groups = Map.groupBy(all, ({ finding }) => `${finding.rule} ${finding.subject}`);
   return [...groups.values()].flatMap((group) => {

@@ -1,0 +1,49 @@
+/**
+ * Compares samples of the histories in the databases of all local members. Ids do not show that members have started
+ * empty, because etcd derives the same ids again.
+ */
+
+import { stat } from 'node:fs/promises';
+import { compareHistories } from '../../../etcd/identity/history-sample.js';
+import { readSnapshotIdentity } from '../../../etcd/identity/snapshot-identity.js';
+import { openSnapshotFile } from '../../../etcd/snapshots/snapshot-file.js';
+import type { HostFiles } from '../../../host/host-files.js';
+import { observeOrDefault } from '../../../host/observe.js';
+import type { LocalInstallation } from '../../evidence/cluster/evidence.js';
+
+const timeoutMs = 10_000;
+
+/** Never rejects. A member without a readable database gets no comparison. */
+export async function compareLocalData(
+  host: HostFiles,
+  installations: readonly LocalInstallation[],
+): Promise<readonly Partial<LocalInstallation>[]> {
+  const reading = installations.map(async ({ key, etcd, hungDisk }) => {
+    if (etcd?.dataDirectory === undefined || hungDisk !== undefined) {
+      return [];
+    }
+    const gap = { probe: `the comparison of ${etcd.dataDirectory}`, hides: 'membership' } as const;
+    // The examination of the member's start reports a missing or damaged database.
+    const sampling = sampleDatabase(host, etcd.dataDirectory).catch(() => undefined);
+    const sample = await observeOrDefault(gap, sampling, undefined, timeoutMs);
+    return sample === undefined ? [] : [{ key, ...sample }];
+  });
+  const samples = (await Promise.all(reading)).flat();
+  return samples.map(({ key, createdAtMs, history }) => {
+    const conflicts = samples.flatMap((other) => {
+      const overlap = other.key === key ? undefined : compareHistories(history, other.history);
+      return overlap?.conflictRevision === undefined
+        ? []
+        : { key: other.key, isDisjoint: !overlap.sharesCreation };
+    });
+    return { key, comparison: { createdAtMs, conflicts } };
+  });
+}
+
+async function sampleDatabase(host: HostFiles, dataDirectory: string) {
+  const path = await host.actualPath(`${dataDirectory}/member/snap/db`);
+  const { birthtimeMs } = await stat(path);
+  const file = await openSnapshotFile(path);
+  const { history } = await readSnapshotIdentity(file).finally(file.close);
+  return history && { history, createdAtMs: birthtimeMs || undefined };
+}
