@@ -19,3 +19,11 @@ export async function filterAsync<Item>(
   const results = await Promise.all(items.map((item) => test(item)));
   return items.filter((_, index) => results[index]);
 }
+
+export async function collectAll<Item>(items: AsyncIterable<Item>): Promise<readonly Item[]> {
+  const all: Item[] = [];
+  for await (const item of items) {
+    all.push(item);
+  }
+  return all;
+}

@@ -8,6 +8,8 @@ export interface ContainerRun {
   readonly environmentFiles: readonly string[];
   readonly hostPath: HostPath;
   readonly hasHostNetwork: boolean;
+  /** Lists the values of an option that has these names. */
+  findValues(...names: readonly string[]): readonly string[];
 }
 
 export function isContainerRun(command: readonly string[]): boolean {
@@ -37,6 +39,7 @@ export function parseContainerRun(command: readonly string[]): ContainerRun {
     environmentFiles: findValues('--env-file'),
     hostPath: mapDirectories(volumes),
     hasHostNetwork: findValues('--net', '--network').includes('host'),
+    findValues,
   };
 }
 

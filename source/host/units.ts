@@ -4,7 +4,7 @@ import { lstat } from 'node:fs/promises';
 import { errorCode } from '../../node-core/shared/disk-error.js';
 import { noteFailedRead } from './failed-reads.js';
 import { type HostFiles, hasAny, listNames, oncePerHost } from './host-files.js';
-import { unitDirectories } from './systemd/read-unit.js';
+import { nameTemplate, unitDirectories } from './systemd/read-unit.js';
 
 /** systemd keeps a link here for each unit that runs. */
 const stateDirectory = '/run/systemd/units';
@@ -17,7 +17,8 @@ export interface UnitActivity {
 /** Undefined when the host has no such unit, or its `/run` does not belong to a running systemd. */
 export const readUnitActivity = oncePerHost(async (host, unit: string): Promise<UnitActivity | undefined> => {
   // The drop-ins stay when the file of the unit is lost.
-  const paths = unitDirectories.flatMap((at) => [`${at}/${unit}.service`, `${at}/${unit}.service.d`]);
+  const files = [nameTemplate(`${unit}.service`), `${unit}.service.d`];
+  const paths = unitDirectories.flatMap((at) => files.map((file) => `${at}/${file}`));
   if (!(await hasAny(host, paths)) || !(await host.exists(stateDirectory))) {
     return undefined;
   }

@@ -1,4 +1,5 @@
 import type { Sudo } from '../base/sudo/add-sudo.js';
+import type { ReachedUrl } from '../host/network/local-routes.js';
 
 /**
  * The flags with which a command reaches the cluster of this session. A program cannot know whether its variables are
@@ -19,6 +20,8 @@ export interface CommandFlags {
   readonly login?: readonly string[];
   /** `--encryption-provider-config` or `--token-file`, for the commands that decrypt. */
   readonly keyring?: readonly string[];
+  /** Replaces the URLs that local members advertise, in a command for one member. */
+  readonly reachedUrls?: ReadonlyMap<string, ReachedUrl>;
   /** Flags for etcdctl by name. They are complete, because etcdctl finds no cluster by itself. */
   readonly etcdctl: Readonly<Record<string, string>>;
   /** The names of the ETCDCTL_* variables that are set. etcdctl refuses a flag that repeats one, even if it is empty. */

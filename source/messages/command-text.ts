@@ -133,21 +133,39 @@ function listMissingLogin(words: readonly string[], { login = [] }: CommandFlags
 
 function etcdscopeFlags(
   endpoints: readonly string[] | undefined,
-  { etcdscope, withoutEndpoints }: CommandFlags,
+  { etcdscope, withoutEndpoints, reachedUrls }: CommandFlags,
 ): readonly string[] {
-  return endpoints === undefined ? etcdscope : [`--endpoints=${endpoints.join(',')}`, ...withoutEndpoints];
+  if (endpoints === undefined) {
+    return etcdscope;
+  }
+  const named = `--endpoints=${joinReached(endpoints, reachedUrls)}`;
+  const reached = reachedUrls?.get(endpoints.join(','));
+  if (reached === undefined) {
+    return [named, ...withoutEndpoints];
+  }
+  // The server name of the session belongs to another member.
+  return [
+    named,
+    ...withoutEndpoints.filter((word) => !word.startsWith('--tls-server-name=')),
+    ...(reached.serverName === undefined ? [] : [`--tls-server-name=${reached.serverName}`]),
+  ];
 }
+
+const joinReached = (endpoints: readonly string[], reachedUrls: CommandFlags['reachedUrls']): string =>
+  endpoints.map((url) => reachedUrls?.get(url)?.url ?? url).join(',');
 
 const formatCommandLine = (words: readonly string[]): string =>
   words.map((word) => shellWord(safeText(word))).join(' ');
 
 function etcdctlText(
   { words, settings, input }: Extract<TypedCommand, { program: 'etcdctl' }>,
-  { etcdctl, variables, isLoginInVariable }: CommandFlags,
+  { etcdctl, variables, isLoginInVariable, reachedUrls }: CommandFlags,
 ): string {
   const assignments: string[] = [];
   const given: string[] = [];
-  for (const [name, value] of Object.entries({ ...etcdctl, ...settings })) {
+  const own = settings?.['endpoints'];
+  const reached = own === undefined ? {} : { endpoints: joinReached(own.split(','), reachedUrls) };
+  for (const [name, value] of Object.entries({ ...etcdctl, ...settings, ...reached })) {
     const variable = variableName(name);
     if (!variables.includes(variable)) {
       given.push(`--${name}=${value}`);

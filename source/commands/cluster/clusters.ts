@@ -138,7 +138,10 @@ function describeTarget(
     notes,
     registryRoot,
     contextName: resolved.contextName ?? clusterName(options.endpoints[0] ?? ''),
-    commandFlags: fullCommandFlags({ flags, shell: io.env, env, defaults }),
+    commandFlags: {
+      ...fullCommandFlags({ flags, shell: io.env, env, defaults }),
+      ...(resolved.localRoutes && { reachedUrls: resolved.localRoutes.reachedUrls }),
+    },
     openKeyring: createKeyringOpener({ flags, io }),
     openHistory: createHistoryOpener({ kind: 'host' }, { flags, io }),
   };

@@ -286,6 +286,7 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
       contextName: resolved.contextName,
     }),
     ...findAssignments(resolved, io.env),
+    ...(resolved.localRoutes && { reachedUrls: resolved.localRoutes.reachedUrls }),
     ...(missingSudo && { programAsRoot: `sudo ${missingSudo.etcdscope}`, hostSudo: resolved.hostSudo }),
   };
   setResolvedFlags(commandFlags);

@@ -5,6 +5,7 @@ import type { Resolved } from '../../etcd/connect/resolve-connection.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMembers } from '../../etcd/distributions/known-members.js';
 import { type HostFiles, openHost } from '../../host/host-files.js';
+import { setProbeRoutes } from '../../host/network/local-routes.js';
 import { observe } from '../../host/observe.js';
 import { collectGaps, describeGaps } from '../../host/probe-budget.js';
 import { isOfCertificate } from '../../triage/evidence/start/cause.js';
@@ -19,21 +20,25 @@ type HostIo = Pick<CommandIo, 'env' | 'now'>;
 const journalGap = { probe: 'reading the journal of repair', hides: 'host' } as const;
 
 export function addHostKnowledge(
-  { readHost, ownMember, findOwnMember, sqlStore }: Resolved,
+  { readHost, ownMember, findOwnMember, sqlStore, localRoutes }: Resolved,
   options: ConnectOptions,
   io: HostIo,
 ): { readonly options: ConnectOptions; readonly readHost: ReadHost } {
   const findMember = ownMember === undefined ? findOwnMember : async () => ownMember;
+  const routed = { ...options, localRoutes };
+  setProbeRoutes(localRoutes);
   return {
-    options: { ...options, readKnownMembers: findMember && createMemberReader(findMember, options, io) },
+    options: { ...routed, readKnownMembers: findMember && createMemberReader(findMember, routed, io) },
     async readHost(host = openHost(io.env)) {
+      // A run with two connections probes the peer ports of the cluster whose host it examines.
+      setProbeRoutes(localRoutes);
       const { createHostProbes, readSqlStore } = await import('../../triage/probe.js');
       const { readUnfinishedRepair } = await import('../../actions/repair/unfinished.js');
       const ports = { acceptsConnections, isSwapInterrupted };
       const found = await readHost(host);
       return {
         ...found,
-        installations: found.etcd === undefined ? [] : [found.etcd],
+        installations: found.members ?? (found.etcd === undefined ? [] : [found.etcd]),
         sqlStore: await readSqlStore(host, sqlStore, options.endpoints),
         repair: await observe(journalGap, readUnfinishedRepair(io.env)),
         ...createHostProbes(host, { ...ports, environment: io.env, options, nowMs: io.now }),
@@ -100,7 +105,8 @@ function createMemberReader(
       return undefined;
     }
     const { readKnownMembers } = await import('../../etcd/connect/members/read-members.js');
-    return readKnownMembers({ host: openHost(io.env), etcd, environment: io.env, canGuess });
+    const { localRoutes } = options;
+    return readKnownMembers({ host: openHost(io.env), etcd, environment: io.env, canGuess, localRoutes });
   };
   let latest: { readonly atMs: number; readonly members: Promise<KnownMembers | undefined> } | undefined;
   return () => {

@@ -271,6 +271,7 @@ export interface EtcdClient {
   readonly isPrivate?: boolean;
   /** Has no result unless the endpoints belong to this host's member. */
   readonly readKnownMembers?: ConnectOptions['readKnownMembers'];
+  readonly localRoutes?: ConnectOptions['localRoutes'];
   /** The timeout of calls that set none. */
   readonly commandTimeoutMs: number;
   readonly connection: ConnectionState;

@@ -171,6 +171,7 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
     endpoints,
     isPrivate,
     readKnownMembers: options.readKnownMembers,
+    localRoutes: options.localRoutes,
     commandTimeoutMs,
     get connection() {
       return pool.connection;
@@ -241,12 +242,16 @@ class Dialer {
 
   /** @throws EtcdError `invalid-argument` */
   createLink(endpoint: Endpoint, gate: LoginGate, onChange: () => void): Link {
-    const address = this.#addressOf(endpoint);
+    let address = this.#addressOf(endpoint);
+    const locate = async (): Promise<undefined> => {
+      address = await this.#addRoute(address);
+    };
     const createCredentials = () =>
       channelCredentials(address, this.#secure, (shown) => this.#handshakes.add(endpoint, shown));
     return new Link({
       address,
       gate,
+      locate: this.#options.localRoutes && (() => locate().catch((error: EtcdError) => error)),
       dialTimeoutMs: this.#options.dialTimeoutMs,
       environment: this.#environment,
       open: () =>
@@ -264,12 +269,13 @@ class Dialer {
     });
   }
 
-  openBulkConnection(endpoint: Endpoint, token: string | undefined, signal: AbortSignal) {
-    return openBulkConnection({ address: parseEndpoint(endpoint), secure: this.#secure, token }, signal);
+  async openBulkConnection(endpoint: Endpoint, token: string | undefined, signal: AbortSignal) {
+    const address = await this.#addRoute(parseEndpoint(endpoint));
+    return openBulkConnection({ address, secure: this.#secure, token }, signal);
   }
 
   async servedCertificate(endpoint: Endpoint, signal: AbortSignal | undefined) {
-    const address = this.#addressOf(endpoint);
+    const address = await this.#addRoute(this.#addressOf(endpoint));
     if (!address.secure) {
       return undefined;
     }
@@ -286,7 +292,17 @@ class Dialer {
   }
 
   async metricsPage(url: string, timeoutMs: number, { signal, onDate }: MetricsCallOptions): Promise<string> {
-    return readMetricsPage({ address: parseEndpoint(url), secure: this.#secure, timeoutMs, onDate }, signal);
+    const address = await this.#addRoute(parseEndpoint(url));
+    return readMetricsPage({ address, secure: this.#secure, timeoutMs, onDate }, signal);
+  }
+
+  /** @throws EtcdError `unreachable` for a local member that does not run, because another server may have its address */
+  async #addRoute(address: EndpointAddress): Promise<EndpointAddress> {
+    const via = address.socketPath === undefined ? await this.#options.localRoutes?.find(address) : undefined;
+    if (via !== undefined && 'code' in via) {
+      throw connectError(address, { reason: via.code === 'ECONNREFUSED' ? 'refused' : 'no-route' });
+    }
+    return { ...address, via };
   }
 
   #addressOf(endpoint: Endpoint): EndpointAddress {

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { aliasOptions, findAliasAddress } from '../../host/network/host-aliases.js';
+import type { OpenRoute } from '../../host/network/local-routes.js';
 import { type HostAndPort, parseEndpointUrl, parseSocketUrl } from '../connect/endpoint.js';
 import type { Endpoint } from './api.js';
 import { EtcdError } from './errors.js';
@@ -10,6 +11,8 @@ export interface EndpointAddress extends HostAndPort {
   readonly endpoint: Endpoint;
   /** Unix socket that is used in place of host and port. */
   readonly socketPath?: string;
+  /** The way to a local member, which is dialled in place of host and port. */
+  readonly via?: OpenRoute | undefined;
 }
 
 /** @throws EtcdError `invalid-argument` when the text is not an `http`, `https`, `unix` or `unixs` URL. */
@@ -36,14 +39,19 @@ export function channelTarget(address: EndpointAddress): string {
   if (address.socketPath !== undefined) {
     return `unix:${address.socketPath}`;
   }
-  const dialed = findAliasAddress(address.host) ?? address.host;
+  const target = address.via ?? address;
+  const dialed = findAliasAddress(target.host) ?? target.host;
   const host = isIP(dialed) === 6 ? `[${dialed}]` : dialed;
-  return `dns:${host}:${address.port}`;
+  return `dns:${host}:${target.port}`;
 }
 
 /** The options of `net.connect` that lead to the address. */
-export const dialOptions = ({ host, port, socketPath }: EndpointAddress) =>
-  socketPath === undefined ? { host, port, ...aliasOptions(host) } : { path: socketPath };
+export function dialOptions(address: EndpointAddress) {
+  const { host, port } = address.via ?? address;
+  return address.socketPath === undefined
+    ? { host, port, ...aliasOptions(host) }
+    : { path: address.socketPath };
+}
 
 /** False for the server of a file, whose socket the operator does not know. */
 export const isSocketUrl = ({ endpoint }: EndpointAddress): boolean => parseSocketUrl(endpoint) !== undefined;

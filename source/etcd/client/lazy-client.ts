@@ -17,7 +17,7 @@ import { EtcdError } from './errors.js';
 /** The properties of a client that are known before its code is loaded. */
 type LazyClientOptions = Pick<
   ConnectOptions,
-  'endpoints' | 'commandTimeoutMs' | 'socketPath' | 'readKnownMembers'
+  'endpoints' | 'commandTimeoutMs' | 'socketPath' | 'readKnownMembers' | 'localRoutes'
 >;
 
 /** The names of an API's methods that respond with a stream. */
@@ -43,6 +43,7 @@ class LazyClient implements EtcdClient {
   readonly isPrivate: boolean;
   readonly commandTimeoutMs: number;
   readonly readKnownMembers: EtcdClient['readKnownMembers'];
+  readonly localRoutes: EtcdClient['localRoutes'];
   readonly kv = createLazyApi<EtcdClient['kv']>(async () => (await this.#ready()).kv, { rangeStream: true });
   readonly lease = createLazyApi<EtcdClient['lease']>(async () => (await this.#ready()).lease, {});
   readonly cluster = createLazyApi<EtcdClient['cluster']>(async () => (await this.#ready()).cluster, {});
@@ -64,7 +65,7 @@ class LazyClient implements EtcdClient {
   #isClosed = false;
 
   constructor(
-    { endpoints, commandTimeoutMs, socketPath, readKnownMembers }: LazyClientOptions,
+    { endpoints, commandTimeoutMs, socketPath, readKnownMembers, localRoutes }: LazyClientOptions,
     load: () => Promise<EtcdClient>,
     nowMs: () => number,
   ) {
@@ -72,6 +73,7 @@ class LazyClient implements EtcdClient {
     this.isPrivate = socketPath !== undefined;
     this.commandTimeoutMs = commandTimeoutMs;
     this.readKnownMembers = readKnownMembers;
+    this.localRoutes = localRoutes;
     this.#load = load;
     this.#nowMs = nowMs;
   }

@@ -27,6 +27,8 @@ export interface LinkParts {
   readonly dialTimeoutMs: number;
   readonly environment: ClientEnvironment;
   readonly gate: Pick<LoginGate, 'guards' | 'findRefusal'>;
+  /** Finds the present way to the endpoint before each attempt. The error says why there is none. */
+  readonly locate?: (() => Promise<EtcdError | undefined>) | undefined;
   /** Creates a channel that is not connected yet. */
   open(): GrpcClient;
   /** Finds out why no channel can connect. undefined when a connection is possible now. */
@@ -79,12 +81,15 @@ export class Link {
   }
 
   #connect(): void {
-    const { gate } = this.#parts;
-    if (!gate.guards(this.endpoint)) {
+    const { gate, locate } = this.#parts;
+    const isGuarded = gate.guards(this.endpoint);
+    if (!isGuarded && locate === undefined) {
       this.#dial();
       return;
     }
-    void gate.findRefusal(this.endpoint).then((error) => {
+    const findObstacle = async () =>
+      (isGuarded ? await gate.findRefusal(this.endpoint) : undefined) ?? locate?.();
+    void findObstacle().then((error) => {
       if (this.#closed) {
         return;
       }

@@ -1,4 +1,5 @@
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
+import { parseEndpointUrl } from '../connect/endpoint.js';
 import { type ConnectOptions, leavesTls, usesVerifiedTls } from '../connect/options.js';
 import type { Endpoint } from './api.js';
 import { type ListedMember, normalizeUrl } from './cluster-vote.js';
@@ -65,7 +66,12 @@ export class LoginGate {
   }
 
   async #permits(endpoint: Endpoint): Promise<boolean> {
-    const { readKnownMembers } = this.#parts.options;
+    const { readKnownMembers, localRoutes } = this.#parts.options;
+    const address = parseEndpointUrl(endpoint);
+    // The route ends at a member on this host.
+    if (address !== undefined && (await localRoutes?.find(address)) !== undefined) {
+      return true;
+    }
     // While this host's member is down, all URLs come from this host's files, and none through a tunnel.
     if (
       !this.#hasReachedEndpoint &&

@@ -12,6 +12,7 @@ import type { HostFiles } from '../../host/host-files.js';
 import { connectPort } from '../../host/network/connect-port.js';
 import { sendGet } from '../../host/network/http-get.js';
 import { hasAddress } from '../../host/network/local-address.js';
+import { findProbeRoute, type SocketTarget } from '../../host/network/local-routes.js';
 import { scaleTimeout } from '../../host/probe-budget.js';
 import { directoryOf } from '../../host/shell-words.js';
 import { type HostAndPort, parseEndpointUrl } from '../connect/endpoint.js';
@@ -22,10 +23,16 @@ import { distributionOf } from '../distributions/registry.js';
 /** `closed`: the host is up, and nothing listens. `unreachable`: nothing is known about the host. */
 export type PortState = 'open' | 'closed' | 'unreachable';
 
+/** Like `connectPort`, for an address that a member advertises. */
+export async function connectMemberPort(address: SocketTarget, timeoutMs: number): Promise<string> {
+  const route = await findProbeRoute(address);
+  return 'code' in route ? route.code : connectPort({ host: route.host, port: route.port }, timeoutMs);
+}
+
 /** Opens a TCP connection to the URL, and sends nothing. */
 export async function probePort(url: string, timeoutMs: number): Promise<PortState> {
   const address = parseEndpointUrl(url);
-  const outcome = address && (await connectPort(address, timeoutMs));
+  const outcome = address && (await connectMemberPort(address, timeoutMs));
   return outcome === 'open' ? outcome : outcome === 'ECONNREFUSED' ? 'closed' : 'unreachable';
 }
 
@@ -160,9 +167,16 @@ async function get(
   if (!URL.canParse(path, url)) {
     return { isConnected: false, outcome: 'failed' };
   }
+  const address = parseEndpointUrl(url);
+  const route = address && (await findProbeRoute(address));
+  if (route !== undefined && 'code' in route) {
+    return { isConnected: false, outcome: route.code };
+  }
+  const isRedirected = address && route && (route.host !== address.host || route.port !== address.port);
+  const target = isRedirected && { hostname: route.host, port: route.port, expectedName: address.host };
   const startMs = performance.now();
   const signal = AbortSignal.any([...(cancel ? [cancel] : []), AbortSignal.timeout(scaleTimeout(timeoutMs))]);
-  const options = { ...tls, headers: { 'content-length': body.length }, signal };
+  const options = { ...tls, ...target, headers: { 'content-length': body.length }, signal };
   const result = await sendGet(new URL(path, url), options, bodyLengthMax, body);
   const page = 'status' in result && result.status === 200 ? result : undefined;
   const [received, outcome] = [page?.body.length, page === undefined ? 'failed' : 'ok'];
@@ -185,13 +199,18 @@ async function get(
 }
 
 /** Returns `done`, `timeout` or an error code. */
-export function tryHandshake(
-  { host, port }: HostAndPort,
+export async function tryHandshake(
+  address: HostAndPort,
   options: VerifiedOptions,
   timeoutMs: number,
 ): Promise<string> {
+  const route = await findProbeRoute(address);
+  if ('code' in route) {
+    return route.code;
+  }
+  const { host, port } = route;
   return new Promise<string>((resolve) => {
-    const socket = connectVerified({ ...options, host, port });
+    const socket = connectVerified({ expectedName: address.host, ...options, host, port });
     const startMs = performance.now();
     const timer = setTimeout(() => finish('timeout'), scaleTimeout(timeoutMs));
     const finish = (outcome: string): void => {

@@ -203,7 +203,7 @@ function certificateFailure(
     case 'ERR_TLS_CERT_ALTNAME_INVALID':
       return {
         reason: 'wrong-host',
-        name: secure.serverName ?? address.host,
+        name: address.via?.serverName ?? secure.serverName ?? address.host,
         hasServerName: secure.serverName !== undefined,
         names: nameOf(certificate.subjectaltname ?? certificate.subject?.CN),
       };

@@ -88,7 +88,7 @@ function secureContext(tls: TlsOptions | undefined): SecureContext {
  * forbids it and Node prints a warning. The certificate is still checked against the address.
  */
 export function handshakeOptions(secure: SecureConnection, address: EndpointAddress): VerifiedOptions {
-  const name = secure.serverName ?? address.host;
+  const name = address.via?.serverName ?? secure.serverName ?? address.host;
   return {
     expectedName: name,
     ca: secure.ca,

@@ -1,3 +1,4 @@
+import type { LocalRoutes } from '../../host/network/local-routes.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
 import type { KnownMembers } from '../distributions/known-members.js';
 import { formatEndpointUrl, parseEndpointUrl } from './endpoint.js';
@@ -12,6 +13,8 @@ export interface ConnectOptions {
   readonly otherMembers?: readonly string[] | undefined;
   /** Reads the members that this host knows, when its own does not serve. Never rejects. */
   readonly readKnownMembers?: (() => Promise<KnownMembers | undefined>) | undefined;
+  /** Set if several members of the cluster may run on this host. */
+  readonly localRoutes?: LocalRoutes | undefined;
   /**
    * Unix socket of a server that this program started on a file. All connections go there, and the endpoint is
    * only the file's name.

@@ -7,27 +7,33 @@ import { collectFailedReads } from '../../host/failed-reads.js';
 import type { HostFiles } from '../../host/host-files.js';
 import { findWorker, locateControlPlane } from '../../host/kubelet/worker.js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
+import type { LocalRoutes, ReachedUrl } from '../../host/network/local-routes.js';
 import { readCallerFlags, renderForCaller } from '../../messages/caller.js';
 import { message } from '../../messages/message.js';
 import { renderText } from '../../messages/render.js';
 import { onThisHost, withoutCluster } from '../../messages/typed-command.js';
-import type { HostEtcd, HostSqlStore } from '../distributions/installation.js';
+import { type HostEtcd, type HostSqlStore, keyOf } from '../distributions/installation.js';
 import { supervisorOf } from '../distributions/registry.js';
 import { observeUnit } from '../distributions/supervisors/unit.js';
 import { ConnectionError } from './connection-error.js';
 import { findContext, type SavedContexts, toConnectionDefaults } from './contexts/saved-context.js';
 import { findRegistryPlaces, type RegistryPlaces } from './discovery/api-server.js';
+import { findChosenKey } from './discovery/chosen-member.js';
 import {
   type Attempt,
   type Discovery,
+  type DiscoveryInputs,
   discover,
   type FoundEtcd,
-  findMember,
   formatFlags,
 } from './discovery/discover.js';
 import type { CertificateFiles } from './discovery/disk-certificates.js';
+import { mayHaveLocalPeers } from './discovery/local-peers.js';
+import { findMemberOfFiles } from './discovery/place-list.js';
 import { resolveMemberNames } from './discovery/places/api-server.js';
+import type { ChosenInstance } from './discovery/running/connect-cluster.js';
 import type { InstanceSearch } from './discovery/running/search.js';
+import { parseEndpointUrl } from './endpoint.js';
 import {
   type ConnectionDefaults,
   type ConnectionFlagName,
@@ -36,7 +42,7 @@ import {
   type GivenFlags,
   ofCluster,
 } from './flags.js';
-import { hasGivenEndpoints } from './parse-connection.js';
+import { hasGivenEndpoints, parseEndpoint } from './parse-connection.js';
 
 /** The protocol of the server on 127.0.0.1:2379, if there is one. */
 export type LoopbackState = 'plain' | 'tls' | 'silence';
@@ -47,6 +53,8 @@ export interface ResolveInputs {
   /** `--context` */
   readonly contextName: string | undefined;
   readonly ignoresCurrentContext?: boolean | undefined;
+  /** True to take the first local member of a cluster even if it is down, so that each run reaches the same member. */
+  readonly keepsMember?: boolean | undefined;
   /** The same command with sudo, for a user who may not read etcd's files. Undefined for root. */
   readonly sudoCommand?: string | undefined;
   /** Set for a caller without root. */
@@ -75,6 +83,8 @@ export interface DiscoveredHost {
   readonly certificateFiles: CertificateFiles | undefined;
   /** The member on this host. It may belong to a different cluster than the connected cluster. */
   readonly etcd: HostEtcd | undefined;
+  /** The local members of that member's cluster, if there are several. The first is `etcd`. */
+  readonly members?: readonly HostEtcd[] | undefined;
 }
 
 /** The connection to make, and how it was found. */
@@ -98,6 +108,8 @@ export interface Resolved {
   readonly otherMembers?: readonly string[] | undefined;
   /** The member on this host, when the endpoints belong to it. */
   readonly ownMember?: HostEtcd | undefined;
+  /** Set if several members of the cluster may run on this host. */
+  readonly localRoutes?: LocalRoutes | undefined;
   /** See `CommandFlags`. */
   readonly hostSudo?: Sudo;
   /** Takes the place of `ownMember` for given endpoints, because most commands do not need that search. */
@@ -117,8 +129,8 @@ export interface Resolved {
 
 /**
  * Finds the cluster to connect to. Uses the first of these that is set: --context, --endpoints,
- * ETCDCTL_ENDPOINTS, the current context, the files of this host, 127.0.0.1:2379 if it responds, the only process or
- * container of etcd.
+ * ETCDCTL_ENDPOINTS, the current context, the files of this host, 127.0.0.1:2379 if it responds, the only cluster
+ * among the processes and containers of etcd.
  * `--endpoints` overrides the endpoints of a `--context`.
  * @throws ConnectionError that lists everything that was tried, when nothing was found.
  */
@@ -210,6 +222,15 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
     readHost,
     registryRoot: registry.root,
   };
+  const named = await chooseNamedInstance(discovery, { ...given, host }, inputs);
+  const ofNamed = named && (await resolveInstance(named, discovery, registry, inputs));
+  if (named !== undefined && ofNamed !== undefined) {
+    const isOfInstance = discovery.etcd === undefined;
+    return { ...found, ...describeChosen(named, inputs), ...ofNamed, isOfInstance };
+  }
+  if (isOtherChosen(discovery.etcd)) {
+    throw new ConnectionError(`${findChosenKey()} is gone, or its settings give no connection`);
+  }
   if (discovery.found !== undefined) {
     return {
       ...found,
@@ -227,12 +248,9 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
   }
   const isConnected = state === (wantsTls ? 'tls' : 'plain');
   const { searchInstances } = await import('./discovery/running/search.js');
-  const search = await searchInstances({ ...given, host }, discovery, isConnected);
+  const search = await searchInstances({ ...given, host }, discovery, { ...inputs, isConnected });
   const { chosen } = search;
-  const own = chosen && {
-    ownMember: chosen.etcd,
-    readHost: (opened = inputs.openHost()) => chosen.readHost(opened),
-  };
+  const own = chosen && describeChosen(chosen, inputs);
   if (isConnected) {
     return { ...found, ...own, ...resolveLoopback(discovery, wantsTls) };
   }
@@ -246,6 +264,37 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
   }
   throw await explainNoEtcd(host, discovery, search, { state, sudoCommand: inputs.sudoCommand });
 }
+
+/** True if `onLocalMember` has chosen another member than this one. */
+function isOtherChosen(etcd: HostEtcd | undefined): boolean {
+  const key = findChosenKey();
+  return key !== undefined && (etcd === undefined || key !== keyOf(etcd));
+}
+
+/** Finds the member that `onLocalMember` has chosen, or the member of this host's files if it has local peers. */
+async function chooseNamedInstance(
+  { etcd }: Discovery,
+  search: DiscoveryInputs,
+  { openHost }: ResolveInputs,
+): Promise<ChosenInstance | undefined> {
+  const key = isOtherChosen(etcd) ? findChosenKey() : undefined;
+  if (key === undefined && (etcd === undefined || !(await mayHaveLocalPeers(search.host, etcd)))) {
+    return undefined;
+  }
+  const { chooseCluster, findClusterOfFiles } = await import('./discovery/running/connect-cluster.js');
+  const { findClusterOf } = await import('./discovery/running/local-clusters.js');
+  const cluster =
+    key === undefined
+      ? etcd && (await findClusterOfFiles(search.host, etcd))
+      : await findClusterOf(search.host, key);
+  return cluster && chooseCluster(cluster, search, openHost);
+}
+
+const describeChosen = (chosen: ChosenInstance, { openHost }: ResolveInputs) => ({
+  ownMember: chosen.etcd,
+  localRoutes: chosen.cluster?.routes,
+  readHost: (opened = openHost()) => chosen.readHost(opened),
+});
 
 /** Another cluster may respond at this host's old address. Only a diagnosis goes on, with an endpoint that fails. */
 async function avoidTakenAddress(
@@ -272,11 +321,24 @@ async function avoidTakenAddress(
 }
 
 async function resolveInstance(
-  chosen: NonNullable<InstanceSearch['chosen']>,
+  chosen: ChosenInstance,
   { attempts }: Discovery,
   registry: RegistryPlaces,
   inputs: ResolveInputs,
-): Promise<BareEndpoint | undefined> {
+): Promise<(BareEndpoint & Pick<Resolved, 'otherMembers'>) | undefined> {
+  const { found, cluster } = chosen;
+  if (found !== undefined && cluster !== undefined) {
+    // Another server may have the port of a stopped member.
+    const acceptsConnections = async (url: string) =>
+      inputs.keepsMember === true || (cluster.isOwnRunning && inputs.acceptsConnections(url));
+    const resolved = await resolveEndpoints(found, { ...chosen, attempts }, registry, {
+      ...inputs,
+      acceptsConnections,
+    });
+    // While the own member serves, the routes lead to the others at the URLs that they advertise.
+    const tried = resolved.defaults?.values.get('endpoints')?.split(',') ?? [];
+    return { ...resolved, otherMembers: found.otherEndpoints.filter((url) => tried.includes(url)) };
+  }
   if (chosen.withoutAddress === undefined) {
     return chosen.found === undefined
       ? resolveUnusable(chosen, inputs)
@@ -390,12 +452,12 @@ function createHostReaders(
   inputs: ResolveInputs,
   env: Environment,
   defaults?: ConnectionDefaults,
-): Pick<Resolved, 'readHost' | 'findOwnMember'> {
+): Pick<Resolved, 'readHost' | 'findOwnMember' | 'localRoutes'> {
   const readFlag = (name: ConnectionFlagName) =>
     findSetting(name, inputs.flags, env)?.value ?? defaults?.values.get(name);
   const find = async (host: HostFiles) => {
     const { findEndpointMember } = await import('./discovery/endpoint-member.js');
-    const ofFiles = await findMember(host);
+    const ofFiles = await findMemberOfFiles(host);
     return { ofFiles, named: await findEndpointMember(host, ofFiles, { ...inputs, readFlag }) };
   };
   return {
@@ -404,6 +466,37 @@ function createHostReaders(
       return named ?? describeUnusedHost(ofFiles);
     },
     findOwnMember: async () => (await find(inputs.openHost())).named?.etcd,
+    localRoutes: deferRoutes(readFlag('endpoints') ?? '', async (reachedUrls) => {
+      const { createEndpointRoutes } = await import('./discovery/endpoint-member.js');
+      return createEndpointRoutes({ ...inputs, readFlag }, inputs.openHost, reachedUrls);
+    }),
+  };
+}
+
+/** Most commands dial only the given endpoints, which are never redirected, and so need no search for containers. */
+function deferRoutes(
+  endpoints: string,
+  create: (reachedUrls: Map<string, ReachedUrl>) => Promise<LocalRoutes | undefined>,
+): LocalRoutes {
+  const reachedUrls = new Map<string, ReachedUrl>();
+  let creating: Promise<LocalRoutes | undefined> | undefined;
+  const load = () => {
+    creating ??= create(reachedUrls).catch(() => undefined);
+    return creating;
+  };
+  const listGiven = () =>
+    endpoints
+      .split(',')
+      .flatMap(
+        (text) => (text.trim() && parseEndpointUrl(parseEndpoint(text.trim(), '--endpoints', false))) || [],
+      );
+  return {
+    reachedUrls,
+    find: async (target) =>
+      listGiven().some(({ host, port }) => host === target.host && port === target.port)
+        ? undefined
+        : (await load())?.find(target),
+    findClientUrl: async (peerUrls) => (await load())?.findClientUrl(peerUrls),
   };
 }
 

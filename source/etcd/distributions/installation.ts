@@ -1,4 +1,4 @@
-import type { ContainerHandle } from '../../host/containers/container.js';
+import type { ContainerFacts, ContainerHandle } from '../../host/containers/container.js';
 import type { SettingPlace } from '../../host/setting-place.js';
 
 /** The way in which etcd or Kubernetes was installed on a host. Only `distributionOf` interprets it. */
@@ -52,6 +52,10 @@ export interface HostEtcd {
   readonly installation: Installation;
   /** True if given endpoints chose it, so that a command without them may find another etcd of this host. */
   readonly isChosenByEndpoint?: boolean;
+  /** Set if a container runtime has a record of it. */
+  readonly container?: ContainerFacts | undefined;
+  /** Set for a process that no unit or container runs. */
+  readonly pid?: number | undefined;
   /** The member's name; undefined when the files do not say it. */
   readonly name: string | undefined;
   /** The peer URLs that the member advertises; empty when the files do not say them. */
@@ -82,6 +86,18 @@ export interface HostEtcd {
   readonly settings?: ReadonlyMap<string, string>;
   /** Missing when the settings are not known, or a distribution writes them. */
   readonly settingPlace?: SettingPlace;
+}
+
+/** Tells an etcd from the others of its host. The key outlasts a restart, and a container that is created again. */
+export function keyOf({ installation, dataDirectory, pid }: HostEtcd): string {
+  if ('container' in installation) {
+    const { runtime, namespace = 'default', name } = installation.container;
+    return `${runtime} container ${namespace === 'default' ? '' : `${namespace}/`}${name}`;
+  }
+  if ('unit' in installation && installation.unit !== undefined) {
+    return `unit ${installation.unit}`;
+  }
+  return `process ${dataDirectory ?? pid}`;
 }
 
 /** Stands in `HostEtcd.settings` for a value that may be a secret. */

@@ -1,6 +1,7 @@
 import type { Database } from '../../../node-core/formats/bbolt/reader.js';
 import { type HostFiles, listNames, readText } from '../host-files.js';
 import { readContainerdDirectories } from '../runtime-files.js';
+import { composeLabels, parseComposeLabels } from './compose.js';
 import type { Container, ContainerHandle } from './container.js';
 import {
   itemsAt,
@@ -11,6 +12,7 @@ import {
   readJson,
   readValue,
   textAt,
+  textsAt,
   valueAt,
 } from './records.js';
 
@@ -50,10 +52,19 @@ async function readRecord(
   const readLabel = (name: string) => readValue(database, [...path, 'labels'], name);
   // A protobuf `Any`, whose last field is JSON.
   const spec = await readValue(database, path, 'spec');
+  const handle = await readHandle(readLabel, namespace, id);
+  const labels = await Promise.all(composeLabels.map(async (name) => [name, await readLabel(name)]));
+  const hosts = [handle.name, await readLabel('nerdctl/hostname'), await readLabel('nerdctl/ip')];
+  const networks = textsAt(parseJson(await readLabel('nerdctl/networks')));
   return {
     ...parseOciSpec(parseJson(spec.slice(spec.indexOf('{"')))),
-    handle: await readHandle(readLabel, namespace, id),
+    handle,
     id,
+    restartPolicy: (await readLabel('containerd.io/restart.policy')).replace(/:.*/su, '') || 'no',
+    restartCount: Number(await readLabel('containerd.io/restart.count')) || 0,
+    compose: parseComposeLabels(Object.fromEntries(labels)),
+    network: { owner: id, attachments: networks.map((network) => ({ network, hosts })) },
+    extraHosts: textsAt(parseJson(await readLabel('nerdctl/extraHosts'))),
     image: await readValue(database, path, 'image'),
     ports: itemsAt(await readPorts(host, readLabel))
       .filter((each) => textAt(each, 'Protocol') === 'tcp')

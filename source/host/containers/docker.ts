@@ -1,8 +1,18 @@
 import { type HostFiles, listNames } from '../host-files.js';
 import type { LogSource } from '../logs/log-source.js';
 import { parseVariables } from '../shell-words.js';
-import type { Container, PublishedPort } from './container.js';
-import { entriesAt, isMountingPlugin, itemsAt, readJson, textAt, textsAt, valueAt } from './records.js';
+import { parseComposeLabels } from './compose.js';
+import type { Container, NetworkAttachment, PublishedPort } from './container.js';
+import {
+  entriesAt,
+  isMountingPlugin,
+  itemsAt,
+  parseUid,
+  readJson,
+  textAt,
+  textsAt,
+  valueAt,
+} from './records.js';
 
 /** Lists the containers of Docker and Compose, without the containers of Kubernetes pods. */
 export async function* listDockerContainers(host: HostFiles): AsyncIterable<Container> {
@@ -10,16 +20,35 @@ export async function* listDockerContainers(host: HostFiles): AsyncIterable<Cont
   const roots = configured ? [configured] : ['/var/lib/docker', '/var/snap/docker/common/var-lib-docker'];
   for (const root of roots) {
     for (const id of await listNames(host, `${root}/containers`)) {
-      const read = (name: string) => readJson(host, `${root}/containers/${id}/${name}`);
-      const config = await read('config.v2.json');
+      const config = await readJson(host, `${root}/containers/${id}/config.v2.json`);
       if (config !== undefined && textAt(config, 'Config', 'Labels', 'io.kubernetes.pod.uid') === '') {
-        yield parseContainer(root, id, config, await read('hostconfig.json'));
+        const own = { id, config, hostConfig: await readHostConfig(host, root, id) };
+        yield parseContainer(root, own, await readNetworkOwner(host, root, own));
       }
     }
   }
 }
 
-function parseContainer(root: string, id: string, config: unknown, hostConfig: unknown): Container {
+interface Records {
+  readonly id: string;
+  readonly config: unknown;
+  readonly hostConfig: unknown;
+}
+
+const readHostConfig = (host: HostFiles, root: string, id: string): Promise<unknown> =>
+  readJson(host, `${root}/containers/${id}/hostconfig.json`);
+
+/** With `network_mode: service:NAME`, another container has the networks and the published ports. */
+async function readNetworkOwner(host: HostFiles, root: string, own: Records): Promise<Records> {
+  const id = /^container:([\da-f]{64})$/u.exec(textAt(own.hostConfig, 'NetworkMode'))?.[1];
+  if (id === undefined) {
+    return own;
+  }
+  const config = await readJson(host, `${root}/containers/${id}/config.v2.json`);
+  return { id, config, hostConfig: await readHostConfig(host, root, id) };
+}
+
+function parseContainer(root: string, { id, config, hostConfig }: Records, owner: Records): Container {
   const isOfSwarm = textAt(config, 'Config', 'Labels', 'com.docker.swarm.task.id') !== '';
   return {
     handle: {
@@ -30,6 +59,12 @@ function parseContainer(root: string, id: string, config: unknown, hostConfig: u
     },
     id,
     pid: Number(textAt(config, 'State', 'Pid')),
+    recordedState: parseState(valueAt(config, 'State')),
+    restartPolicy: textAt(hostConfig, 'RestartPolicy', 'Name') || 'no',
+    restartCount: Number(textAt(config, 'RestartCount')) || 0,
+    // With `userns-remap`, Docker keeps its containers in another directory.
+    uid: parseUid(textAt(config, 'Config', 'User')),
+    compose: parseComposeLabels(valueAt(config, 'Config', 'Labels')),
     image: textAt(config, 'Config', 'Image'),
     command: [textAt(config, 'Path'), ...textsAt(config, 'Args')],
     variables: parseVariables(textsAt(config, 'Config', 'Env')),
@@ -42,12 +77,37 @@ function parseContainer(root: string, id: string, config: unknown, hostConfig: u
       entriesAt(config, 'MountPoints').flatMap(([inside, mount]) =>
         isMountingPlugin(textAt(mount, 'Driver')) ? inside : [],
       ),
-    hasHostNetwork: textAt(hostConfig, 'NetworkMode') === 'host',
+    hasHostNetwork: textAt(owner.hostConfig, 'NetworkMode') === 'host',
+    network: { owner: owner.id, attachments: parseAttachments(owner) },
+    extraHosts: textsAt(owner.hostConfig, 'ExtraHosts'),
     // Only a running container has the first list, which includes the ports that Docker chose.
-    ports: parsePorts(valueAt(config, 'NetworkSettings', 'Ports')).concat(
-      parsePorts(valueAt(hostConfig, 'PortBindings')),
+    ports: parsePorts(valueAt(owner.config, 'NetworkSettings', 'Ports')).concat(
+      parsePorts(valueAt(owner.hostConfig, 'PortBindings')),
     ),
   };
+}
+
+function parseState(state: unknown): Container['recordedState'] {
+  if (valueAt(state, 'Paused') === true) {
+    return 'paused';
+  }
+  return valueAt(state, 'Restarting') === true ? 'restarting' : undefined;
+}
+
+/** After `docker network disconnect`, only the network mode shows where the container belongs. */
+function parseAttachments({ config, hostConfig }: Records): readonly NetworkAttachment[] {
+  const names = [textAt(config, 'Name').replace(/^\//u, ''), textAt(config, 'Config', 'Hostname')];
+  const attached = entriesAt(config, 'NetworkSettings', 'Networks').map(([network, settings]) => ({
+    network,
+    hosts: [
+      ...names,
+      ...textsAt(settings, 'Aliases'),
+      ...['IPv4Address', 'IPv6Address'].map((field) => textAt(settings, 'IPAMConfig', field)),
+      ...['IPAddress', 'GlobalIPv6Address'].map((field) => textAt(settings, field)),
+    ],
+  }));
+  const network = textAt(hostConfig, 'NetworkMode').replace(/^default$/u, 'bridge');
+  return attached.length > 0 ? attached : [{ network, hosts: names, isDetached: true }];
 }
 
 /** An anonymous volume has no `Source`. */

@@ -3,16 +3,21 @@ import { filterAsync } from '../../base/collections.js';
 import { tryRead } from '../failed-reads.js';
 import { type HostFiles, listNames, readText } from '../host-files.js';
 import { findTomlPath } from '../runtime-files.js';
-import type { Container, PublishedPort } from './container.js';
+import { parseComposeLabels } from './compose.js';
+import type { Container, NetworkAttachment, PublishedPort } from './container.js';
 import {
+  entriesAt,
   isMountingPlugin,
   itemsAt,
+  listKeys,
   parseJson,
   parseOciSpec,
   readBolt,
   readJson,
   readValue,
   textAt,
+  textsAt,
+  valueAt,
 } from './records.js';
 
 /** Lists root's Podman containers that have ever started. CRI-O's pods share their store, and are left out. */
@@ -27,7 +32,9 @@ export async function* listPodmanContainers(host: HostFiles): AsyncIterable<Cont
       }
       const config = await readConfig(host, root, 'ctr', id);
       // In a pod of Podman, the infra container has the ports.
-      const infra = textAt(config, 'netNsCtr');
+      const ownerId = textAt(config, 'netNsCtr') || id;
+      const owner = ownerId === id ? config : await readConfig(host, root, 'ctr', ownerId);
+      const status = await readConfig(host, root, 'ctr', id, 'state');
       const path = textAt(config, 'logPath') || `${root}/${directory}/ctr.log`;
       yield {
         ...parseOciSpec(spec),
@@ -39,12 +46,44 @@ export async function* listPodmanContainers(host: HostFiles): AsyncIterable<Cont
         },
         id,
         pid: Number(await readText(host, `${state}/${directory}/pidfile`)),
+        recordedState: valueAt(status, 'state') === pausedState ? 'paused' : undefined,
+        restartPolicy: textAt(config, 'restart_policy') || 'no',
+        restartCount: Number(textAt(status, 'restartCount')) || 0,
+        compose: parseComposeLabels(valueAt(config, 'labels')),
+        // The label of podman-compose names a unit for the whole project, which need not exist.
+        unit: /^(?!podman-compose@)(\w[\w@.:-]*)\.service$/u.exec(
+          textAt(config, 'labels', 'PODMAN_SYSTEMD_UNIT'),
+        )?.[1],
+        network: { owner: ownerId, attachments: await readAttachments(host, root, ownerId, owner) },
+        extraHosts: textsAt(owner, 'hostsAdd'),
         image: textAt(config, 'rootfsImageName'),
         listPluginMounts: () => listPluginMounts(host, root, config),
-        ports: parsePorts(infra === '' ? config : await readConfig(host, root, 'ctr', infra)),
+        ports: parsePorts(owner),
       };
     }
   }
+}
+
+/** Source: libpod/define/containerstate.go */
+const pausedState = 5;
+
+/** The bbolt file has the networks of a container in a bucket, and SQLite has them in its configuration. */
+async function readAttachments(
+  host: HostFiles,
+  root: string,
+  id: string,
+  config: unknown,
+): Promise<readonly NetworkAttachment[]> {
+  const bucket = ['ctr', id, 'networks'];
+  const stored = await readBolt(host, `${root}/libpod/bolt_state.db`, async (database) => {
+    const read = async (name: string) => [name, parseJson(await readValue(database, bucket, name))] as const;
+    return Promise.all((await listKeys(database, bucket)).map(read));
+  });
+  const names = [textAt(config, 'name'), textAt(config, 'spec', 'hostname')];
+  return (stored?.length ? stored : entriesAt(config, 'newNetworks')).map(([network, options]) => ({
+    network,
+    hosts: [...names, ...textsAt(options, 'aliases'), ...textsAt(options, 'static_ips')],
+  }));
 }
 
 async function readStorage(host: HostFiles) {
@@ -70,24 +109,29 @@ export async function readPodmanVolume(host: HostFiles, point: string): Promise<
   return textAt(record, 'mountPoint') === point ? record : read(posix.resolve(point, '../../..'));
 }
 
-/** The SQLite rows that have replaced each bucket. */
-const rows = { ctr: 'ContainerConfig WHERE ID', vol: 'VolumeConfig WHERE Name' };
+/** The SQLite table and its key column that have replaced each bucket. */
+const tables = { ctr: ['Container', 'ID'], vol: ['Volume', 'Name'] } as const;
 
 /** Installations since Podman 4.8 use SQLite, and older installations keep their bbolt file. */
 async function readConfig(
   host: HostFiles,
   root: string,
-  bucket: keyof typeof rows,
+  bucket: keyof typeof tables,
   id: string,
+  part: 'config' | 'state' = 'config',
 ): Promise<unknown> {
   const text = await readBolt(host, `${root}/libpod/bolt_state.db`, (database) =>
-    readValue(database, [bucket, id], 'config'),
+    readValue(database, [bucket, id], part),
   );
   const query = async (path: string) => {
     const { DatabaseSync } = process.getBuiltinModule('node:sqlite');
     const database = new DatabaseSync(await host.actualPath(path), { readOnly: true });
     try {
-      const row = database.prepare(`SELECT CAST(JSON AS TEXT) AS text FROM ${rows[bucket]} = ?`).get(id);
+      // SQLite ignores the case of a table's name.
+      const [table, column] = tables[bucket];
+      const row = database
+        .prepare(`SELECT CAST(JSON AS TEXT) AS text FROM ${table}${part} WHERE ${column} = ?`)
+        .get(id);
       return textAt({ ...row }, 'text');
     } finally {
       database.close();

@@ -2,6 +2,7 @@
 
 import { Bucket, type Database, openDatabase } from '../../../node-core/formats/bbolt/reader.js';
 import { findBucketAt, findValueAt } from '../../../node-core/formats/bbolt/tree.js';
+import { collectAll } from '../../base/collections.js';
 import { tryRead } from '../failed-reads.js';
 import { type HostFiles, readText } from '../host-files.js';
 import { withFile } from '../read-file.js';
@@ -40,6 +41,10 @@ export const itemsAt = (record: unknown, ...path: readonly string[]): readonly u
 export const textsAt = (record: unknown, ...path: readonly string[]): readonly string[] =>
   itemsAt(record, ...path).map((item) => textAt(item));
 
+/** Parses `UID` or `UID:GID`. Without a user, a container runs as root. */
+export const parseUid = (user: string): number | undefined =>
+  /^\d*(?::|$)/u.test(user) ? Number(user.split(':')[0]) : undefined;
+
 /** Source: config.md of the OCI runtime specification. */
 export const parseOciSpec = (spec: unknown) => ({
   command: textsAt(spec, 'process', 'args'),
@@ -51,6 +56,10 @@ export const parseOciSpec = (spec: unknown) => ({
       ? textAt(mount, 'source')
       : undefined,
   })),
+  uid:
+    itemsAt(spec, 'linux', 'uidMappings').length > 0
+      ? undefined
+      : parseUid(textAt(spec, 'process', 'user', 'uid')),
   hasHostNetwork: !itemsAt(spec, 'linux', 'namespaces').some((each) => textAt(each, 'type') === 'network'),
 });
 
@@ -67,6 +76,12 @@ export async function listBuckets({ pages }: Database, path: readonly string[]):
   const root = await pages.run(findBucketAt(pages.meta, path));
   const names = root === undefined ? [] : await new Bucket(pages, root).bucketNames();
   return names.map((name) => Buffer.from(name).toString());
+}
+
+export async function listKeys({ pages }: Database, path: readonly string[]): Promise<readonly string[]> {
+  const root = await pages.run(findBucketAt(pages.meta, path));
+  const batches = root === undefined ? [] : await collectAll(new Bucket(pages, root).entries());
+  return batches.flat().map(({ key }) => Buffer.from(key).toString());
 }
 
 export const readValue = async ({ pages }: Database, path: readonly string[], key: string): Promise<string> =>

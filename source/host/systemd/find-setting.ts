@@ -1,5 +1,5 @@
 import { type HostFiles, readText } from '../host-files.js';
-import { listDropIns, listUnitFiles, unitDirectories } from './read-unit.js';
+import { findUnitFile, listDropIns, unitDirectories } from './read-unit.js';
 
 /** `systemctl set-property` writes to the first two. Source: systemd.unit(5). */
 const directories = ['/etc/systemd/system.control', '/run/systemd/system.control', ...unitDirectories];
@@ -13,7 +13,7 @@ export async function findUnitSetting(
   unit: string,
   names: readonly string[],
 ): Promise<string | undefined> {
-  const own = (await listUnitFiles(host)).get(unit) ?? [];
+  const own = (await findUnitFile(host, unit)) ?? [];
   const paths = [own, await listDropIns(host, unit, directories)].flat();
   const pattern = new RegExp(`^[ \\t]*(${names.join('|')})[ \\t]*=(.*)`, 'gmu');
   const assignments = await Promise.all(

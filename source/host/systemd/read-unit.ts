@@ -35,13 +35,24 @@ export async function listUnitFiles(
   return paths;
 }
 
+/** Returns `etcd@.service` for `etcd@1.service`, and any other name as it is. */
+export const nameTemplate = (name: string): string => name.replace(/@.*(?=\.\w+$)/u, '@');
+
+/** Finds the file of a unit, or of its template. */
+export async function findUnitFile(host: HostFiles, name: string): Promise<string | undefined> {
+  const paths = await listUnitFiles(host);
+  return paths.get(name) ?? paths.get(nameTemplate(name));
+}
+
 /** Lists the drop-ins of a unit in the order in which they apply. */
 export async function listDropIns(
   host: HostFiles,
   name: string,
   directories = unitDirectories,
 ): Promise<readonly string[]> {
-  return [...(await listUnitFiles(host, `/${name}.d`, directories))]
+  const owners = [...new Set([nameTemplate(name), name])];
+  const listings = await Promise.all(owners.map((each) => listUnitFiles(host, `/${each}.d`, directories)));
+  return [...new Map(listings.flatMap((paths) => [...paths]))]
     .filter(([file]) => file.endsWith('.conf'))
     .sort(([one], [other]) => (one < other ? -1 : 1))
     .map(([, path]) => path);
@@ -78,7 +89,7 @@ export async function readUnitSources(
   unit: string,
 ): Promise<{ readonly paths: readonly string[]; readonly program: string | undefined }> {
   const name = `${unit}.service`;
-  const path = (await listUnitFiles(host)).get(name);
+  const path = await findUnitFile(host, name);
   const read = (each: string) => readText(host, each);
   const loaded = await loadUnit(host, name, path === undefined ? '' : await read(path), read);
   return {

@@ -94,11 +94,15 @@ export function collectValues(settings: readonly UnitSetting[], key: string): re
 /** Replaces the specifiers for the names of the unit and the host, and for the state directory. Others stay. */
 export function replaceSpecifiers(text: string, unitName: string, hostname: string | undefined): string {
   const name = unitName.replace(/\.service$/u, '');
+  const [prefix, instance] = name.split('@');
   const values: Readonly<Record<string, string | undefined>> = {
     '%%': '%',
     '%n': unitName,
     '%N': name,
-    '%p': name,
+    '%p': prefix,
+    '%i': instance,
+    // systemd escapes a slash as a dash. Other escapes are not undone, so the specifier stays.
+    '%I': instance?.includes('\\') ? undefined : instance?.replaceAll('-', '/'),
     '%H': hostname,
     '%l': hostname?.split('.')[0],
     '%S': '/var/lib',

@@ -1,9 +1,11 @@
 import { ConnectionError } from '../../../etcd/connect/connection-error.js';
+import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import type { ConnectionDefaults } from '../../../etcd/connect/flags.js';
 import { resolveConnection } from '../../../etcd/connect/resolve-connection.js';
 import { openHost } from '../../../host/host-files.js';
+import type { LocalRoutes } from '../../../host/network/local-routes.js';
 import type { CommandIo } from '../../shared/command.js';
-import { probeLoopback } from '../../shared/reachability.js';
+import { acceptsConnections, probeLoopback } from '../../shared/reachability.js';
 
 export interface HostEndpoint {
   readonly defaults: ConnectionDefaults;
@@ -20,10 +22,11 @@ export async function discoverOnHost(
   io: Pick<CommandIo, 'env' | 'now'>,
 ): Promise<HostEndpoint | undefined> {
   try {
-    const { defaults, registryRoot } = await resolveConnection({
+    const { defaults, registryRoot, localRoutes } = await resolveConnection({
       flags,
       env: {},
       contextName: undefined,
+      keepsMember: true,
       nowMs: io.now(),
       openHost: () => openHost(io.env),
       readContexts: async () => ({ current: undefined, contexts: new Map() }),
@@ -31,6 +34,9 @@ export async function discoverOnHost(
       acceptsConnections: async () => true,
     });
     const endpoints = defaults?.values.get('endpoints') ?? '';
+    if (localRoutes !== undefined && (await mayBeOtherServer(endpoints, localRoutes))) {
+      return undefined;
+    }
     const isTlsAtDefault = /^https:\/\/(?:127\.0\.0\.1|localhost):2379$/u.test(endpoints);
     const isDefaultUsable =
       !isTlsAtDefault && (await probeLoopback()) === (flags.size === 0 ? 'plain' : 'tls');
@@ -41,4 +47,11 @@ export async function discoverOnHost(
     }
     throw error;
   }
+}
+
+/** True if the member is down, and something else responds at its endpoint. */
+async function mayBeOtherServer(endpoint: string, routes: LocalRoutes): Promise<boolean> {
+  const address = parseEndpointUrl(endpoint);
+  const route = address && (await routes.find(address));
+  return route !== undefined && 'code' in route && acceptsConnections(endpoint);
 }

@@ -50,13 +50,13 @@ export async function chooseServer(
 const chooseEndpoints = ({ members }: Candidate, endpoints: readonly string[]): readonly string[] =>
   members === 'here' ? endpoints.slice(0, 1) : endpoints;
 
-function isIssuedFor(certificate: X509Certificate, endpoint: string): boolean {
+export function isIssuedFor(certificate: X509Certificate, endpoint: string): boolean {
   const name = parseEndpointUrl(endpoint)?.host ?? '';
   // A connection also accepts a host name in the common name.
   return coversHost(certificate, name) || (isIP(name) === 0 && certificate.checkHost(name) !== undefined);
 }
 
-function findDnsName(certificate: X509Certificate | undefined): string | undefined {
+export function findDnsName(certificate: X509Certificate | undefined): string | undefined {
   return /(?:^|, )DNS:([A-Za-z0-9.-]+)/u.exec(certificate?.subjectAltName ?? '')?.[1];
 }
 

@@ -1,21 +1,20 @@
 /** The entry of discovery: tries each place where etcd may be installed. */
 
 import { resolve } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { shellWord } from '../../../../node-core/shared/shell-word.js';
 import { formatDay } from '../../../base/text/quantities.js';
 import { isRenewalDue } from '../../../host/credentials/validity.js';
 import { dropIfUnread } from '../../../host/failed-reads.js';
-import { type HostFiles, hasAny } from '../../../host/host-files.js';
+import type { HostFiles } from '../../../host/host-files.js';
 import type { MemberSetup } from '../../../host/launch.js';
-import type { HostEtcd, HostSqlStore, Installation } from '../../distributions/installation.js';
-import { controlPlaneOf } from '../../distributions/registry.js';
+import { type HostEtcd, type HostSqlStore, keyOf } from '../../distributions/installation.js';
 import { ConnectionError } from '../connection-error.js';
 import { parseSocketUrl } from '../endpoint.js';
 import type { ConnectionFlagName } from '../flags.js';
 import type { Candidate, DiscoveryPlace } from './candidate.js';
 import { type ClientChoice, chooseClient, findPairProblems } from './choose-client-certificate.js';
 import { chooseServer, type ServerChoice } from './choose-server.js';
+import { findChosenKey } from './chosen-member.js';
 import {
   type CertificateFiles,
   type DiskCertificate,
@@ -23,15 +22,11 @@ import {
   readDiskCertificates,
 } from './disk-certificates.js';
 import { probePlace } from './forced-cluster.js';
+import { mayHaveLocalPeers } from './local-peers.js';
 import { findFirst, ignoreUnreadable } from './optional-files.js';
-import { apiServer } from './places/api-server.js';
-import { rke1, talos } from './places/certificates-only.js';
+import { findMemberOfFiles, places } from './place-list.js';
 import { k0s } from './places/k0s.js';
-import { kubeadm, parkedPod } from './places/kubeadm.js';
-import { openshift } from './places/openshift.js';
-import { k3s, rke2 } from './places/rancher.js';
-import { defaultService, service } from './places/service.js';
-import { canonical, microk8s } from './places/snap.js';
+import { k3s } from './places/rancher.js';
 
 /** An etcd that this host's files lead to. */
 export interface FoundEtcd extends Pick<Candidate, 'source' | 'otherEndpoints'> {
@@ -79,23 +74,6 @@ export interface DiscoveryInputs {
   /** True when the operator gave a CA file, or turned verification off. */
   readonly authorityIsGiven: boolean;
 }
-
-/** The places in the order of the search. The first that leads to an etcd is used, else the first with a kine. */
-const places: readonly DiscoveryPlace[] = [
-  kubeadm,
-  k3s,
-  rke2,
-  openshift,
-  k0s,
-  rke1,
-  talos,
-  service,
-  parkedPod,
-  microk8s,
-  canonical,
-  apiServer,
-  defaultService,
-];
 
 /** Looks for an etcd in the files of a host. Reads a few dozen small files, and runs no program. */
 export const discover = (inputs: DiscoveryInputs): Promise<Discovery> => discoverIn(places, inputs);
@@ -163,28 +141,18 @@ export async function findSqlStore(
   return sockets.length === 0 ? undefined : ignoreUnreadable(findFirst([k3s, k0s], findStore));
 }
 
-/** Finds the member on this host without reading its certificates. undefined when this user can see none. */
-export function findMember(host: HostFiles): Promise<HostEtcd | undefined> {
-  return ignoreUnreadable(findFirst(places, async (place) => (await probePlace(place, host))?.etcd));
-}
-
-/**
- * Finds how Kubernetes is installed on this host. A worker has no member, and a master of kubeadm may run its member
- * as a plain service.
- */
-export async function findNodeInstallation(host: HostFiles): Promise<Installation | undefined> {
-  const confirm = async (installation: Installation | undefined) =>
-    installation && (await hasAny(host, controlPlaneOf(installation).nodeMarkers)) ? [installation] : [];
-  const found = (
-    await Promise.all(places.map(async (place) => confirm(await place.identify?.(host))))
-  ).flat();
-  // An earlier installation may have left its files behind.
-  const member = found.length > 1 ? await findMember(host) : undefined;
-  return (
-    found.find(({ kind }) => kind === member?.installation.kind) ??
-    found.at(-1) ??
-    (await confirm({ kind: 'static-pod' }))[0]
-  );
+/** Finds this host's member: the member that `onLocalMember` has chosen, or else the member of this host's files. */
+export async function findMember(host: HostFiles): Promise<HostEtcd | undefined> {
+  const key = findChosenKey();
+  const ofFiles = await findMemberOfFiles(host);
+  if (
+    key === undefined ||
+    (ofFiles !== undefined && keyOf(ofFiles) === key && !(await mayHaveLocalPeers(host, ofFiles)))
+  ) {
+    return ofFiles;
+  }
+  const [chosen] = await (await import('./running/local-clusters.js')).findLocalCluster(host, key);
+  return chosen ?? (ofFiles !== undefined && keyOf(ofFiles) === key ? ofFiles : undefined);
 }
 
 /** Reads how the member is started. undefined when the files do not say. */
@@ -192,14 +160,14 @@ export async function findMemberSetup(host: HostFiles, etcd: HostEtcd): Promise<
   for (const place of places) {
     const candidate = await ignoreUnreadable(place.detect(host));
     const found = candidate?.etcd;
-    if (found?.installation.kind === etcd.installation.kind && found.dataDirectory === etcd.dataDirectory) {
+    const isSameKind = found?.installation.kind === etcd.installation.kind;
+    if (isSameKind && found.dataDirectory === etcd.dataDirectory && keyOf(found) === keyOf(etcd)) {
       return candidate?.setup;
     }
   }
-  const { listCandidates } = await import('./running/list-instances.js');
-  const identify = (each?: HostEtcd) => [each?.installation, each?.dataDirectory, each?.clientUrls[0]];
-  return (await listCandidates(host)).find((each) => isDeepStrictEqual(identify(each.etcd), identify(etcd)))
-    ?.setup;
+  const { findInstance } = await import('./running/local-clusters.js');
+  const found = (await findInstance(host, keyOf(etcd)))?.candidate;
+  return found?.etcd.dataDirectory === etcd.dataDirectory ? found?.setup : undefined;
 }
 
 async function chooseConnection(candidate: Candidate, inputs: DiscoveryInputs): Promise<FoundEtcd | Attempt> {

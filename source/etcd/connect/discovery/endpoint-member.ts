@@ -2,20 +2,23 @@
 
 import { safeText } from '../../../base/text/safe-text.js';
 import { guardMemberData, type HostFiles } from '../../../host/host-files.js';
-import { isLoopbackUrl, resolveLocalhost } from '../../../host/network/address-syntax.js';
+import { findUrlHost, isLoopbackUrl } from '../../../host/network/address-syntax.js';
+import { isLocal } from '../../../host/network/local-address.js';
+import type { LocalRoutes, ReachedUrl } from '../../../host/network/local-routes.js';
 import type { HostEtcd } from '../../distributions/installation.js';
 import { distributionOf } from '../../distributions/registry.js';
 import { formatEndpointUrl, parseEndpointUrl } from '../endpoint.js';
 import type { ConnectionFlagName } from '../flags.js';
 import { parseEndpoint } from '../parse-connection.js';
 import { formatFlags } from './discover.js';
-import type { CertificateFiles } from './disk-certificates.js';
 import { findClientAddress, listManagers } from './kops/managers.js';
 import { readKopsMember } from './kops/member.js';
+import { mayHaveLocalPeers } from './local-peers.js';
 import { findFirst, ignoreUnreadable } from './optional-files.js';
-import { findCandidate } from './running/instance.js';
-import { listContainers } from './running/list-instances.js';
-import { connectTo, isNode } from './running/search.js';
+import { findMemberOfFiles } from './place-list.js';
+import type { DescribedCluster } from './running/connect-cluster.js';
+import { listContainers, listPrograms } from './running/list-instances.js';
+import { isTemporary } from './running/process.js';
 
 interface GivenConnection {
   readonly nowMs: number;
@@ -23,10 +26,10 @@ interface GivenConnection {
   acceptsConnections(endpoint: string): Promise<boolean>;
 }
 
-interface EndpointMember {
-  readonly etcd: HostEtcd;
-  readonly certificateFiles: CertificateFiles | undefined;
-}
+const listEndpoints = ({ readFlag }: GivenConnection): readonly string[] =>
+  (readFlag('endpoints') ?? '')
+    .split(',')
+    .flatMap((text) => (text.trim() === '' ? [] : parseEndpoint(text.trim(), '--endpoints', false)));
 
 /**
  * The member only describes the cluster: its credentials are never used for the connection.
@@ -36,53 +39,57 @@ export async function findEndpointMember(
   host: HostFiles,
   ofFiles: HostEtcd | undefined,
   given: GivenConnection,
-): Promise<EndpointMember | undefined> {
-  const endpoints = (given.readFlag('endpoints') ?? '')
-    .split(',')
-    .flatMap((text) => (text.trim() === '' ? [] : parseEndpoint(text.trim(), '--endpoints', false)));
-  const found =
-    ofFiles === undefined
-      ? await findContainer(host, endpoints, given)
-      : distributionOf(ofFiles.installation).managedClusters &&
-        (await ignoreUnreadable(findManaged(host, endpoints, given)));
-  return found && { ...found, etcd: { ...found.etcd, isChosenByEndpoint: true } };
-}
-
-function toAddress(url: string): string {
-  const address = parseEndpointUrl(url);
-  return address === undefined ? url : `${resolveLocalhost(address.host)}:${address.port}`;
-}
-
-async function findContainer(
-  host: HostFiles,
-  endpoints: readonly string[],
-  { nowMs, acceptsConnections }: GivenConnection,
-): Promise<EndpointMember | undefined> {
-  const named = ((await isNode(host)) ? [] : await listContainers(host)).flatMap((instance) => {
-    const candidate = findCandidate(instance);
-    const endpoint = endpoints.find((url) => candidate?.endpoints.map(toAddress).includes(toAddress(url)));
-    return candidate && endpoint ? { candidate, endpoint, isRunning: instance.isRunning } : [];
-  });
-  // Another container or a tunnel may have taken the port of a stopped container.
-  const isOwner = await Promise.all(
-    named.map(async (each) => each.isRunning || !(await acceptsConnections(each.endpoint))),
-  );
-  const [only, ...others] = named.filter((_, at) => isOwner[at]);
-  if (only === undefined || others.length > 0) {
+): Promise<DescribedCluster | undefined> {
+  const endpoints = listEndpoints(given);
+  if (ofFiles !== undefined && distributionOf(ofFiles.installation).managedClusters) {
+    return ignoreUnreadable(findManaged(host, endpoints, given));
+  }
+  if (!(await mayNameInstance(host, ofFiles, endpoints))) {
     return undefined;
   }
-  const { etcd, files } = await connectTo(only.candidate, {
-    host,
-    nowMs,
-    clientIsGiven: true,
-    authorityIsGiven: true,
-  });
-  return etcd && { etcd, certificateFiles: files };
+  const { describeNamedCluster } = await import('./running/named-cluster.js');
+  return describeNamedCluster(host, ofFiles, { ...given, endpoints });
+}
+
+/** Spares the usual hosts the description of their processes. */
+async function mayNameInstance(
+  host: HostFiles,
+  ofFiles: HostEtcd | undefined,
+  endpoints: readonly string[],
+): Promise<boolean> {
+  if ((await listContainers(host)).length > 0) {
+    return true;
+  }
+  if (ofFiles !== undefined) {
+    return mayHaveLocalPeers(host, ofFiles);
+  }
+  const programs = endpoints.some((url) => isLocal(findUrlHost(url))) ? await listPrograms(host) : [];
+  return programs.filter((each) => !isTemporary(each.settings.get('data-dir') ?? '', each)).length > 1;
+}
+
+/** Undefined on a host without containers of etcd. */
+export async function createEndpointRoutes(
+  given: GivenConnection,
+  openHost: () => HostFiles,
+  reachedUrls: Map<string, ReachedUrl>,
+): Promise<LocalRoutes | undefined> {
+  const opened = openHost();
+  if ((await listContainers(opened)).length === 0) {
+    return undefined;
+  }
+  const { findNamedCluster } = await import('./running/named-cluster.js');
+  const { RouteTable } = await import('./running/routes.js');
+  const findCluster = async (host: HostFiles) => {
+    const named = { ...given, endpoints: listEndpoints(given) };
+    const cluster = await findNamedCluster(host, await findMemberOfFiles(host), named);
+    return cluster !== undefined && cluster.members.length > 1 ? cluster : undefined;
+  };
+  return new RouteTable({ openHost, host: opened, findCluster, reachedUrls });
 }
 
 /** Finds the member of a kops cluster other than `main`. Each cluster has its own client port. */
 const findManaged = (host: HostFiles, endpoints: readonly string[], { readFlag }: GivenConnection) =>
-  findFirst(listManagers(host), async (manager): Promise<EndpointMember | undefined> => {
+  findFirst(listManagers(host), async (manager): Promise<DescribedCluster | undefined> => {
     const name = /^etcd-([\w-]+)$/u.exec(manager.settings.get('cluster-name') ?? '')?.[1];
     const served = findClientAddress(manager);
     const domain = manager.settings.get('dns-suffix')?.replace(/^\.?/u, '.');
@@ -108,5 +115,5 @@ const findManaged = (host: HostFiles, endpoints: readonly string[], { readFlag }
       guardMemberData(etcd.dataDirectory);
     }
     // The host's certificates and Kubernetes are examined with `main`.
-    return { etcd, certificateFiles: undefined };
+    return { etcd: { ...etcd, isChosenByEndpoint: true }, certificateFiles: undefined };
   });

@@ -1,6 +1,11 @@
 /** Reads the flags and variables of a program from systemd's units. */
 
-import { isContainerRun, isImageOf, parseContainerRun } from '../../../host/container-run.js';
+import {
+  type ContainerRun,
+  isContainerRun,
+  isImageOf,
+  parseContainerRun,
+} from '../../../host/container-run.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { inWorkingDirectory, sameOnHost } from '../../../host/host-path.js';
 import type { LaunchedProgram } from '../../../host/launch.js';
@@ -9,6 +14,7 @@ import { resolveLinks } from '../../../host/resolve-links.js';
 import { settingsFromArguments, settingsFromVariables } from '../../../host/settings.js';
 import { baseName, hasUnknownVariable, type Variables } from '../../../host/shell-words.js';
 import { listUnitFiles, loadUnit, readVariables } from '../../../host/systemd/read-unit.js';
+import { listServiceFiles } from '../../../host/systemd/service-files.js';
 import type { ServiceUnit } from '../../../host/systemd/service-unit.js';
 import { renderForCaller } from '../../../messages/caller.js';
 import { message } from '../../../messages/message.js';
@@ -23,6 +29,8 @@ export interface SystemService extends LaunchedProgram {
   /** Its name, without `.service`. */
   readonly unit: string;
   readonly args: readonly string[];
+  /** Set if the unit runs the program in a container. */
+  readonly run: ContainerRun | undefined;
 }
 
 /**
@@ -59,9 +67,7 @@ const isMasked = async (host: HostFiles, path: string): Promise<boolean> =>
 
 /** @throws ConnectionError when a file that it needs may not be read. */
 export async function* listServices(host: HostFiles, program: string): AsyncIterable<SystemService> {
-  const paths = [...(await listUnitFiles(host))].filter(
-    ([name]) => name.startsWith(program) && name.endsWith('.service'),
-  );
+  const paths = await listServiceFiles(host, (name) => name.startsWith(program));
   const rankName = ([name]: readonly [string, string]): number => Number(name !== `${program}.service`);
   for (const [name, path] of paths.toSorted((one, other) => rankName(one) - rankName(other))) {
     const service = await readService(host, path, name, program);
@@ -100,6 +106,7 @@ async function readService(
     path,
     unit: name.replace(/\.service$/u, ''),
     args: call.args,
+    run: container,
     variables: call.variables,
     settings: new Map([...settingsFromVariables(call.variables), ...settingsFromArguments(call.args)]),
     hostPath: container?.hostPath ?? inWorkingDirectory(unit.workingDirectory, sameOnHost),

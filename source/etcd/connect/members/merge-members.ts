@@ -17,6 +17,8 @@ import { parseInitialCluster, sharesUrl } from './member-urls.js';
 
 export interface MemberSources {
   readonly etcd: HostEtcd;
+  /** The members on this host, each with a client URL that leads to it, if there are several. */
+  readonly local?: readonly KnownMember[];
   readonly stored: StoredCluster | undefined;
   /** `--etcd-servers` of this host's API server. */
   readonly etcdServers: readonly string[];
@@ -26,10 +28,10 @@ export interface MemberSources {
 }
 
 export function mergeMembers(sources: MemberSources): KnownMembers {
-  const { etcd, stored, etcdServers, remembered } = sources;
+  const { etcd, local = [], stored, etcdServers, remembered } = sources;
   const data = stored?.members ?? [];
   const lists: readonly (readonly [MemberSource, readonly KnownMember[]])[] = [
-    ['configuration', listConfigured(etcd)],
+    ['configuration', [...local, ...listConfigured(etcd)]],
     ['memory', listRemembered(etcd, remembered)],
     ['api-server', listApiServerMembers(sources)],
   ];
@@ -37,7 +39,11 @@ export function mergeMembers(sources: MemberSources): KnownMembers {
   const complete = (member: KnownMember): KnownMember => addClientUrls(member, fallbacks, sources);
   const members = (data.length > 0 ? data : fallbacks).map(complete);
   const all = [...members, ...fallbacks.map(complete)];
-  const urls = [...all.flatMap(listReachableUrls), ...etcdServers];
+  const urls = [
+    ...all.flatMap(listReachableUrls),
+    ...local.flatMap(({ clientUrls }) => clientUrls),
+    ...etcdServers,
+  ];
   return {
     members,
     sources:

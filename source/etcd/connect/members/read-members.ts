@@ -5,6 +5,7 @@ import { stateDirectory } from '../../../base/files/state-directory.js';
 import { userHome } from '../../../base/files/user-home.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { readStoredCluster, type StoredCluster } from '../../../host/member-data/stored-cluster.js';
+import type { LocalRoutes } from '../../../host/network/local-routes.js';
 import { observeOrDefault } from '../../../host/observe.js';
 import { scaleTimeout } from '../../../host/probe-budget.js';
 import { buildProbeFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
@@ -15,7 +16,7 @@ import { splitUrls } from '../discovery/etcd-server.js';
 import { ignoreUnreadable } from '../discovery/optional-files.js';
 import { KnownClusters } from './known-clusters.js';
 import { plainUrl } from './member-urls.js';
-import { mergeMembers } from './merge-members.js';
+import { listConfigured, mergeMembers } from './merge-members.js';
 
 export interface MemberSearch {
   readonly host: HostFiles;
@@ -23,6 +24,7 @@ export interface MemberSearch {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** False keeps a password from being sent without TLS to a URL that is only a guess. */
   readonly canGuess: boolean;
+  readonly localRoutes?: LocalRoutes | undefined;
 }
 
 /** Never rejects: a source that cannot be read is left out. */
@@ -37,8 +39,13 @@ export async function readKnownMembers(search: MemberSearch): Promise<KnownMembe
       undefined,
     ),
   ]);
+  const locating = [...listConfigured(etcd), ...(findValue(stored)?.members ?? [])].map(async (member) => {
+    const url = await search.localRoutes?.findClientUrl(member.peerUrls);
+    return url === undefined ? [] : { ...member, id: undefined, clientUrls: [url] };
+  });
   return mergeMembers({
     etcd,
+    local: (await Promise.all(locating)).flat(),
     stored: findValue(stored),
     etcdServers: splitUrls(apiServer?.settings.get('etcd-servers') ?? ''),
     remembered,

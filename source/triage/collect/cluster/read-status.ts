@@ -213,13 +213,23 @@ async function probeMember(
     : listed.clientUrls.filter((url) => !isPlain(url));
   const advertised = await Promise.all(urls.map((endpoint) => probeEndpoint(context, endpoint)));
   const direct = advertised.find((result) => isMember(result, listed, clusterId));
+  // The URL that a container advertises may lead nowhere, such as 0.0.0.0.
+  const localUrl = direct ? undefined : await context.client.localRoutes?.findClientUrl(listed.peerUrls);
+  const local =
+    localUrl === undefined
+      ? []
+      : [
+          advertised.find(({ endpoint }) => endpoint === localUrl) ??
+            (await probeEndpoint(context, localUrl)),
+        ];
   const indirect =
-    direct ?? (await Promise.all(pending)).find((result) => isMember(result, listed, clusterId));
+    direct ??
+    [...local, ...(await Promise.all(pending))].find((result) => isMember(result, listed, clusterId));
   const withheld = advertised.find(({ status }) => !status.known && status.why.reason === 'out-of-reach');
-  const found = indirect ?? withheld ?? advertised[0];
+  const found = indirect ?? withheld ?? local[0] ?? advertised[0];
   const route: MemberEvidence['route'] =
     indirect === undefined ? 'none' : direct ? 'advertised' : 'configured';
-  const isLost = found === undefined || (hasLoopbackOnly && route === 'none');
+  const isLost = found === undefined || (hasLoopbackOnly && route === 'none' && local.length === 0);
   const status = isLost
     ? buildNotProbedResult(listed, hasLoopbackOnly)
     : statusOf(found, route !== 'none', clusterId);

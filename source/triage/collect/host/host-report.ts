@@ -1,7 +1,7 @@
 import { totalmem } from 'node:os';
 import { kineCapabilities } from '../../../etcd/client/capabilities.js';
 import type { DiscoveredHost } from '../../../etcd/connect/resolve-connection.js';
-import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { type HostEtcd, keyOf } from '../../../etcd/distributions/installation.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { settle } from '../../../host/observe.js';
 import { findValue, type ProbeResult } from '../../../host/probe-result.js';
@@ -151,10 +151,7 @@ async function examineHost(evidence: ClusterEvidence, report: HostReport) {
 
 function listInstallations({ installations, certificateFiles }: HostReport): readonly LocalInstallation[] {
   if (installations.length > 1) {
-    return installations.map((etcd) => ({
-      key: JSON.stringify([etcd.installation, etcd.name, etcd.dataDirectory]),
-      etcd,
-    }));
+    return installations.map((etcd) => ({ key: keyOf(etcd), etcd }));
   }
   // Files that provide the connection belong to an etcd, even if its manifest cannot be parsed.
   const [etcd] = installations;

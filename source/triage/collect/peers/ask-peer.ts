@@ -5,13 +5,13 @@ import type { PeerCertificate } from 'node:tls';
 import { coversHost } from '../../../../node-core/shared/trust/names.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import {
+  connectMemberPort,
   type PeerFailure,
   type PeerOptions,
   requestPeerCluster,
   tryHandshake,
 } from '../../../etcd/client/peer-port.js';
 import { type HostAndPort, parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
-import { connectPort } from '../../../host/network/connect-port.js';
 import { noteGap } from '../../../host/probe-budget.js';
 import type { PeerAnswer } from '../../evidence/peers/evidence.js';
 import { readRefusal } from './certificate-refusal.js';
@@ -100,7 +100,7 @@ async function explainFailedConnection(
     noteLatePeer(url);
   }
   // The request also times out if this process has had no CPU time.
-  const again = outcome === 'timeout' ? await connectPort(address, connectTimeoutMs) : outcome;
+  const again = outcome === 'timeout' ? await connectMemberPort(address, connectTimeoutMs) : outcome;
   switch (again) {
     case 'open':
       noteLatePeer(url);

@@ -1,9 +1,9 @@
 /** Looks for a sign that the host of a member is up. Sends nothing. */
 
+import { connectMemberPort } from '../../../etcd/client/peer-port.js';
 import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
-import { connectPort } from '../../../host/network/connect-port.js';
 import type { MemberEvidence } from '../../evidence/cluster/evidence.js';
 import type { HostSign, PeerAnswer } from '../../evidence/peers/evidence.js';
 
@@ -18,13 +18,13 @@ export async function findHostSign(
   const [client] = listPorts(member, []);
   // A stopped etcd refuses connections too, so then only an open client port is a sign.
   if (kind === 'refused' && client !== undefined) {
-    return (await connectPort(client, timeoutMs)) === 'open'
+    return (await connectMemberPort(client, timeoutMs)) === 'open'
       ? { kind: 'port', port: client.port }
       : undefined;
   }
   const url = member.status.known && client === undefined ? (member.endpoint ?? '') : '';
   const served = member.route === 'advertised' ? parseEndpointUrl(url) : undefined;
-  if (served !== undefined && (await connectPort(served, timeoutMs)) === 'open') {
+  if (served !== undefined && (await connectMemberPort(served, timeoutMs)) === 'open') {
     return { kind: 'client-url', url };
   }
   const port = kind === 'silent' ? await findResponsivePort(member) : undefined;
@@ -36,7 +36,7 @@ export async function findHostSign(
 /** Tries the client port, and then the SSH port, which firewalls usually leave open. A refusal is a response too. */
 export async function findResponsivePort(member: KnownMember): Promise<number | undefined> {
   for (const address of listPorts(member, [sshPort])) {
-    if (['open', 'ECONNREFUSED'].includes(await connectPort(address, timeoutMs))) {
+    if (['open', 'ECONNREFUSED'].includes(await connectMemberPort(address, timeoutMs))) {
       return address.port;
     }
   }

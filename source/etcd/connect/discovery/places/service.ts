@@ -1,3 +1,4 @@
+import { collectAll } from '../../../../base/collections.js';
 import { type HostFiles, hasAny, listNames, readText } from '../../../../host/host-files.js';
 import { sameOnHost } from '../../../../host/host-path.js';
 import {
@@ -8,6 +9,7 @@ import {
 import { baseName, type Variables } from '../../../../host/shell-words.js';
 import { parseEnvironmentFile, type Reader } from '../../../../host/systemd/environment-file.js';
 import { listUnitFiles } from '../../../../host/systemd/read-unit.js';
+import { readUnitActivity } from '../../../../host/units.js';
 import { ConnectionError } from '../../connection-error.js';
 import { readNamedText } from '../../pem-files.js';
 import type { Candidate, DiscoveryPlace } from '../candidate.js';
@@ -15,7 +17,7 @@ import { listUnitsOfEtcd } from '../component-units.js';
 import { createCandidate, type ServerContext } from '../etcd-server.js';
 import { findFirst, ignoreMissing, ignoreUnreadable } from '../optional-files.js';
 import { readYamlFile, withConfigurationFile } from '../settings-file.js';
-import { findService } from '../system-service.js';
+import { findService, listServices, type SystemService } from '../system-service.js';
 import { findUsualClients } from '../usual-clients.js';
 
 /**
@@ -86,17 +88,43 @@ function isConfigured(settings: Settings): boolean {
 
 async function readUnit(host: HostFiles): Promise<Configured | undefined> {
   const found = await findService(host, 'etcd');
+  const first = found && (await describeUnit(host, found));
+  if (found === undefined || isConfigured(first?.settings ?? found.settings)) {
+    return first;
+  }
+  // A package's own unit stays installed next to the units of the members.
+  const others = (await ignoreUnreadable(listEtcdUnits(host))) ?? [];
+  const configured = (
+    await Promise.all(others.map((each) => ignoreUnreadable(describeUnit(host, each))))
+  ).filter((each) => each !== undefined && isConfigured(each.settings));
+  return configured.length > 1 && !(await readUnitActivity(host, found.unit))?.isActive
+    ? configured[0]
+    : first;
+}
+
+/** @throws ConnectionError */
+export const listEtcdUnits = (host: HostFiles): Promise<readonly SystemService[]> =>
+  collectAll(listServices(host, 'etcd'));
+
+/** One of several units. It is not detected if it sets no address. */
+export const createUnitPlace = (found: SystemService): DiscoveryPlace => ({
+  ...service,
+  async detect(host) {
+    const unit = await describeUnit(host, found);
+    return isConfigured(unit.settings) ? createServiceCandidate(host, unit) : undefined;
+  },
+});
+
+async function describeUnit(host: HostFiles, found: SystemService): Promise<Configured> {
   // An operator's shell may load the same file, for the variables of etcdctl that it exports.
-  const texts = await Promise.all((found?.launch.files ?? []).map((path) => readText(host, path)));
-  return (
-    found && {
-      ...found,
-      variables: new Map([...parseEnvironmentFile(texts.join('\n'), 'shell'), ...found.variables]),
-      source: 'systemd',
-      evidence: `systemd unit ${found.path}`,
-      settings: await withConfigurationFile(found.settings, host, 'systemd', found.hostPath),
-    }
-  );
+  const texts = await Promise.all(found.launch.files.map((path) => readText(host, path)));
+  return {
+    ...found,
+    variables: new Map([...parseEnvironmentFile(texts.join('\n'), 'shell'), ...found.variables]),
+    source: 'systemd',
+    evidence: `systemd unit ${found.path}`,
+    settings: await withConfigurationFile(found.settings, host, 'systemd', found.hostPath),
+  };
 }
 
 /** @param unitFiles the files that systemd reads. An init script or a wrapper loads any other file with a shell */

@@ -1,6 +1,7 @@
 import { safeText } from '../../../../base/text/safe-text.js';
 import { isImageOf } from '../../../../host/container-run.js';
-import type { Container } from '../../../../host/containers/container.js';
+import type { Container, ContainerFacts } from '../../../../host/containers/container.js';
+import { findContainerUnit } from '../../../../host/containers/container-unit.js';
 import { guessInVolume, locateInVolume, resolveVolumes } from '../../../../host/containers/volumes.js';
 import { type HostFiles, readText } from '../../../../host/host-files.js';
 import { isLoopbackUrl, isWildcard } from '../../../../host/network/address-syntax.js';
@@ -10,7 +11,8 @@ import { formatEndpointUrl, parseEndpointUrl } from '../../endpoint.js';
 import type { Candidate } from '../candidate.js';
 import { splitUrls } from '../etcd-server.js';
 import { catchFailure } from '../optional-files.js';
-import { describeStart, type Instance } from './instance.js';
+import { changeEtcd, describeStart, type Instance } from './instance.js';
+import type { OwnNetwork } from './network.js';
 
 /** Undefined if the container is no etcd member. @param program its etcd, if that runs */
 export async function describeContainer(
@@ -27,6 +29,11 @@ export async function describeContainer(
   }
   const container = await resolveVolumes(host, recorded, program !== undefined);
   const label = safeText(`${handle.runtime} container ${handle.name}`);
+  const facts = await readFacts(host, recorded);
+  const { ports, extraHosts } = container;
+  const network = hasHostNetwork
+    ? undefined
+    : { ...container.network, ports, extraHosts, addresses: await listAddresses(host, program) };
   const describing = describeStart(host, {
     source: handle.runtime,
     evidence: label,
@@ -36,10 +43,25 @@ export async function describeContainer(
     // Outside a volume, the path would end with the process.
     locateData: (path) => locateInVolume(host, container, path),
     guessData: async (path) => guessInVolume(container, path),
-  }).then(async (found) =>
-    hasHostNetwork ? found : reachFromHost(found, container, await listAddresses(host, program)),
-  );
-  return { label, isRunning: program !== undefined, candidate: await catchFailure(describing) };
+  }).then((found) => changeEtcd(reachFromHost(found, network), { container: facts }));
+  const candidate = await catchFailure(describing);
+  return { label, isRunning: program !== undefined, program, network, candidate };
+}
+
+async function readFacts(host: HostFiles, container: Container): Promise<ContainerFacts> {
+  const { id, pid, restartPolicy, restartCount, compose, uid, hasHostNetwork } = container;
+  // A start script may run long before it starts etcd.
+  const hasProcess = (await readText(host, `/proc/${pid}/cgroup`)).includes(id);
+  const unit = await findContainerUnit(host, container, hasProcess);
+  const state = decideState(container, hasProcess);
+  return { state, restartPolicy, restartCount, hasOwnNetwork: !hasHostNetwork, uid, compose, unit };
+}
+
+function decideState({ recordedState }: Container, hasProcess: boolean): ContainerFacts['state'] {
+  if (hasProcess) {
+    return recordedState === 'paused' ? 'paused' : 'running';
+  }
+  return recordedState === 'restarting' ? 'restarting' : 'stopped';
 }
 
 /** The start script of Bitnami's image sets these variables. */
@@ -72,7 +94,11 @@ async function listAddresses(
 }
 
 /** Replaces URLs in the container's network: the same port on the host may belong to another etcd. */
-function reachFromHost(candidate: Candidate, { ports }: Container, addresses: readonly string[]): Candidate {
+export function reachFromHost(candidate: Candidate, network: OwnNetwork | undefined): Candidate {
+  if (network === undefined) {
+    return candidate;
+  }
+  const { ports, addresses } = network;
   const readFlag = (flag: string): string => candidate.setup?.settings.get(flag) ?? '';
   const translate = (flag: string): readonly string[] =>
     readFlag(flag)
@@ -95,9 +121,5 @@ function reachFromHost(candidate: Candidate, { ports }: Container, addresses: re
   );
   const endpoints = own.length > 0 ? own : advertised;
   const metricsUrls = ['listen-metrics-urls', 'listen-client-http-urls'].flatMap(translate);
-  return {
-    ...candidate,
-    endpoints,
-    etcd: candidate.etcd && { ...candidate.etcd, clientUrls: endpoints, metricsUrls },
-  };
+  return changeEtcd({ ...candidate, endpoints }, { clientUrls: endpoints, metricsUrls });
 }

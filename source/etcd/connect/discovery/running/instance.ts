@@ -2,15 +2,17 @@ import { posix } from 'node:path';
 import { errorCode } from '../../../../../node-core/shared/disk-error.js';
 import { guardMemberData, type HostFiles, hungDiskCode } from '../../../../host/host-files.js';
 import type { Launch } from '../../../../host/launch.js';
+import type { RunningProgram } from '../../../../host/processes/running-program.js';
 import { settingsFromArguments, settingsFromVariables } from '../../../../host/settings.js';
-import type { Installation } from '../../../distributions/installation.js';
+import { type HostEtcd, type Installation, keyOf } from '../../../distributions/installation.js';
 import { ConnectionError } from '../../connection-error.js';
 import type { Candidate, ClientPair } from '../candidate.js';
 import { createCandidate } from '../etcd-server.js';
 import { withConfigurationFile } from '../settings-file.js';
 import { findOperatorsPair, listUsualPairs } from '../usual-clients.js';
+import type { OwnNetwork } from './network.js';
 
-/** An etcd that only its process or a container runtime describes. */
+/** An etcd that its process, a container runtime or one of several units describes. */
 export interface Instance {
   /** Such as `docker container etcd`. */
   readonly label: string;
@@ -19,7 +21,26 @@ export interface Instance {
   readonly candidate: Candidate | ConnectionError;
   /** True if it is not this host's etcd, so that it does not stand in the way of another instance. */
   readonly isUnrelated?: boolean;
+  /** Its process, if that runs. */
+  readonly program?: Pick<RunningProgram, 'pid' | 'cgroup'> | undefined;
+  /** Undefined in the host's network. */
+  readonly network?: OwnNetwork | undefined;
 }
+
+/** An instance whose settings could be read. */
+export interface MemberInstance extends Instance {
+  readonly candidate: Candidate & { readonly etcd: HostEtcd };
+}
+
+export const isMemberInstance = (instance: Instance): instance is MemberInstance =>
+  findCandidate(instance)?.etcd !== undefined;
+
+export const keyOfInstance = ({ candidate }: MemberInstance): string => keyOf(candidate.etcd);
+
+export const changeEtcd = (candidate: Candidate, change: Partial<HostEtcd>): Candidate => ({
+  ...candidate,
+  etcd: candidate.etcd && { ...candidate.etcd, ...change },
+});
 
 interface Start extends Pick<Candidate, 'source' | 'evidence'> {
   readonly installation: Installation;

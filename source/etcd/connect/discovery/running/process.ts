@@ -14,7 +14,7 @@ import { describeStart, hasDefaultAddress, type Instance } from './instance.js';
 
 export async function describeProcess(host: HostFiles, program: RunningProgram): Promise<Instance> {
   const { pid, uid, args, variables = new Map<string, string>() } = program;
-  const running = { label: `etcd process ${pid}`, isRunning: true };
+  const running = { label: `etcd process ${pid}`, isRunning: true, program };
   const objection = await findObjection(host, program);
   if (objection !== undefined) {
     return { ...running, candidate: new ConnectionError(objection), isUnrelated: true };
@@ -43,6 +43,7 @@ export async function describeProcess(host: HostFiles, program: RunningProgram):
   const output = await readlink(`${await host.actualPath('/proc')}/${pid}/fd/2`).catch(() => '');
   const etcd = {
     ...candidate.etcd,
+    pid,
     outputFile: /^\/(?!dev\/)/u.test(output) ? await locateFile(output) : undefined,
   };
   const isDeployed = hasDefaultAddress(candidate) && candidate.servingCertificate !== undefined;
@@ -70,7 +71,7 @@ async function findObjection(host: HostFiles, program: RunningProgram): Promise<
 }
 
 /** Test suites such as envtest start etcd on a free port, with temporary data. */
-const isTemporary = (data: string | undefined, { variables }: RunningProgram): boolean =>
+export const isTemporary = (data: string | undefined, { variables }: RunningProgram): boolean =>
   data === undefined ||
   ['/tmp', '/var/tmp', '/dev/shm', '/proc', variables?.get('TMPDIR'), readEnvironment()['TMPDIR']].some(
     (directory) => directory && isWithin(data, directory),

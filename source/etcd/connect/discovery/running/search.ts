@@ -3,107 +3,129 @@
 import { safeText } from '../../../../base/text/safe-text.js';
 import { collectFailedReads } from '../../../../host/failed-reads.js';
 import type { HostFiles } from '../../../../host/host-files.js';
-import { findWorker } from '../../../../host/kubelet/worker.js';
 import { renderForCaller } from '../../../../messages/caller.js';
 import { withoutCluster } from '../../../../messages/typed-command.js';
-import { controlPlaneOf, supervisorOf } from '../../../distributions/registry.js';
+import { supervisorOf } from '../../../distributions/registry.js';
 import { ConnectionError } from '../../connection-error.js';
 import type { Candidate } from '../candidate.js';
+import { type Discovery, type DiscoveryInputs, formatFlags } from '../discover.js';
+import { type ChosenInstance, chooseCluster, connectTo } from './connect-cluster.js';
 import {
-  type Discovery,
-  type DiscoveryInputs,
-  discoverIn,
-  findNodeInstallation,
-  formatFlags,
-} from '../discover.js';
-import { findCandidate, hasDefaultAddress, type Instance } from './instance.js';
-import { listInstances } from './list-instances.js';
+  findCandidate,
+  hasDefaultAddress,
+  type Instance,
+  isMemberInstance,
+  type MemberInstance,
+} from './instance.js';
+import { isNode } from './kubernetes-node.js';
+import { findData, type LocalCluster, omitLeftovers, putFirst, surveyInstances } from './local-clusters.js';
 
 export interface InstanceSearch {
-  /** Lists all instances, for the case that none gives a connection. */
+  /** Lists all clusters, for the case that none gives a connection. */
   describe(): Promise<readonly string[]>;
   /** True if the operator has to choose. */
   readonly hasSeveral: boolean;
-  readonly chosen?: Discovery & {
-    /** Set for a stopped container that publishes no port, and so has no endpoint. */
-    readonly withoutAddress?: Candidate;
-    /** Never changes to another instance. */
-    readHost(host: HostFiles): Promise<{ certificateFiles: Discovery['files'] } & Pick<Discovery, 'etcd'>>;
-  };
+  readonly chosen?: ChosenInstance;
+}
+
+export interface SearchOptions {
+  /** True if 127.0.0.1:2379 is used anyway, so that only the cluster at that address counts. */
+  readonly isConnected: boolean;
+  /** True to take the first member of a cluster even if it is down. */
+  readonly keepsMember?: boolean | undefined;
+  readonly openHost: () => HostFiles;
 }
 
 const listedMax = 10;
 
-/**
- * @param ofFiles the search of this host's files, which gave no connection
- * @param isConnected true if 127.0.0.1:2379 is used anyway, so that only the instance at that address counts
- */
+export const isAtDefaultAddress = (instance: Instance): boolean =>
+  instance.isRunning && hasDefaultAddress(findCandidate(instance));
+
+/** Lists the instances of each cluster that could be meant without flags. */
+export async function listChoices(host: HostFiles): Promise<readonly (readonly Instance[])[]> {
+  const { clusters, singles } = await surveyInstances(host);
+  const groups = clusters.map(({ members }) => members);
+  const related = singles.filter(({ isUnrelated }) => !isUnrelated);
+  return [...groups, ...omitLeftovers(related, [...related, ...groups.flat()]).map((each) => [each])];
+}
+
+/** @param ofFiles the search of this host's files, which gave no connection */
 export async function searchInstances(
   inputs: DiscoveryInputs,
   ofFiles: Discovery,
-  isConnected: boolean,
+  { isConnected, keepsMember, openHost }: SearchOptions,
 ): Promise<InstanceSearch> {
-  const { value: all, failed } = await collectFailedReads(() => listInstances(inputs.host));
-  const related = all.filter(({ isUnrelated }) => !isUnrelated);
-  // A failed read may hide a second instance.
-  const canChoose = related.length > 0 && failed.length === 0 && !(await isNode(inputs.host));
+  const { value: survey, failed } = await collectFailedReads(() => surveyInstances(inputs.host));
+  const choices = await listChoices(inputs.host);
+  // A failed read may hide a second cluster.
+  const canChoose = choices.length > 0 && failed.length === 0 && !(await isNode(inputs.host));
   // A process that still runs must not hide that the files of its service are broken.
   const hasFiles = ofFiles.attempts.some(({ isThere, isUnconfigured }) => isThere && !isUnconfigured);
-  const [first, ...others] = (canChoose && !hasFiles ? omitLeftovers(related) : []).filter(
-    (each) => !isConnected || (each.isRunning && hasDefaultAddress(findCandidate(each))),
+  const [instances = [], ...others] = (canChoose && !hasFiles ? choices : []).filter(
+    (each) => !isConnected || each.some(isAtDefaultAddress),
   );
-  const search = { describe: () => describeAll(all, inputs), hasSeveral: others.length > 0 };
-  const candidate = first && findCandidate(first);
-  const hasAddress = candidate?.endpoints.length !== 0;
-  if (candidate === undefined || (!hasAddress && first?.isRunning) || search.hasSeveral) {
+  const search = {
+    describe: () => describeAll(survey.clusters, survey.singles, inputs),
+    hasSeveral: others.length > 0,
+  };
+  const members = instances.filter(isMemberInstance);
+  const preferred = isConnected ? members.find(isAtDefaultAddress) : members.find(canRespond);
+  const own = (keepsMember ? undefined : preferred) ?? members[0];
+  if (
+    own === undefined ||
+    search.hasSeveral ||
+    (members.length === 1 && own.isRunning && !hasEndpoint(own))
+  ) {
     return search;
   }
-  const readHost = async (host: HostFiles) => {
-    const same = (await listInstances(host)).find(({ label }) => label === first?.label);
-    const { files, etcd } = await connectTo((same && findCandidate(same)) ?? candidate, { ...inputs, host });
-    return { certificateFiles: files, etcd };
-  };
-  const chosen = { ...(await connectTo(candidate, inputs)), readHost };
-  return { ...search, chosen: hasAddress ? chosen : { ...chosen, withoutAddress: candidate } };
+  const cluster = survey.clusters.find((each) => each.members.includes(own));
+  const ordered = putFirst(cluster ?? { members: [own], resolveOwn: survey.resolveOwn }, own);
+  return { ...search, chosen: await chooseCluster(ordered, inputs, openHost) };
 }
 
-/** The files of a Kubernetes node name the cluster's etcd, so any other etcd there is a tenant's. */
-export async function isNode(host: HostFiles): Promise<boolean> {
-  const { nodeMarkers } = controlPlaneOf(await findNodeInstallation(host));
-  // The kubelet's package creates an empty directory for manifests.
-  const isUsed = (path: string) =>
-    host.list(path).then(
-      (names) => names.some((name) => !name.startsWith('.')),
-      () => host.exists(path),
-    );
-  return (
-    (await Promise.all(nodeMarkers.map(isUsed))).includes(true) || (await findWorker(host)) !== undefined
-  );
-}
+const hasEndpoint = ({ candidate }: MemberInstance): boolean => candidate.endpoints.length > 0;
 
-const findData = (instance: Instance): string | undefined => findCandidate(instance)?.etcd?.dataDirectory;
+const canRespond = (member: MemberInstance): boolean =>
+  member.isRunning && hasEndpoint(member) && member.candidate.etcd.container?.state !== 'paused';
 
-/**
- * Leaves out a stopped container whose data another instance runs on. Any other stopped container counts, or a crash
- * would send the operator's commands to the etcd next to it.
- */
-function omitLeftovers(instances: readonly Instance[]): readonly Instance[] {
-  const inUse = instances.flatMap((each) => (each.isRunning && findData(each)) || []);
-  return instances.filter((each) => each.isRunning || !inUse.includes(findData(each) ?? ''));
-}
-
-export const connectTo = (candidate: Candidate, inputs: DiscoveryInputs): Promise<Discovery> =>
-  discoverIn([{ source: candidate.source, searchedPaths: '', detect: async () => candidate }], inputs);
-
-async function describeAll(all: readonly Instance[], inputs: DiscoveryInputs): Promise<readonly string[]> {
-  const listed = all.toSorted(
-    (one, other) => Number(one.isUnrelated === true) - Number(other.isUnrelated === true),
-  );
-  const lines = await Promise.all(listed.slice(0, listedMax).map((each) => describeInstance(each, inputs)));
+async function describeAll(
+  clusters: readonly LocalCluster[],
+  singles: readonly Instance[],
+  inputs: DiscoveryInputs,
+): Promise<readonly string[]> {
+  const all = [
+    ...clusters.map((cluster) => () => describeGroup(cluster, inputs)),
+    ...singles
+      .toSorted((one, other) => Number(one.isUnrelated === true) - Number(other.isUnrelated === true))
+      .map((instance) => () => describeInstance(instance, inputs)),
+  ];
+  const lines = await Promise.all(all.slice(0, listedMax).map((describe) => describe()));
   const rest = all.length > listedMax ? [`and ${all.length - listedMax} more.`] : [];
   const problems =
     all.length === 0 ? ['this user sees no process or container of etcd.'] : [...lines.flat(), ...rest];
   return problems.map((line) => safeText(line));
+}
+
+/** The port of a stopped member may be another cluster's by now, so only a running member gives the command. */
+async function describeGroup({ members }: LocalCluster, inputs: DiscoveryInputs): Promise<readonly string[]> {
+  const names = members.map(({ label }) => label).join(', ');
+  const running = members.filter(({ isRunning }) => isRunning).length;
+  const head = `the cluster of ${names} (${running} of ${members.length} running)`;
+  const own = members.find(canRespond);
+  if (own === undefined) {
+    const { etcd } = members[0].candidate;
+    const data = etcd.dataDirectory === undefined ? '' : `; its data: ${etcd.dataDirectory}`;
+    return [`${head}; the log of the first: ${renderForCaller(supervisorOf(etcd).commands.log)}${data}`];
+  }
+  return [`${head}:`, ...(await describeConnection(own.candidate, inputs))];
+}
+
+async function describeConnection(candidate: Candidate, inputs: DiscoveryInputs): Promise<readonly string[]> {
+  const { found, attempts } = await connectTo(candidate, inputs);
+  const next = found
+    ? [`${renderForCaller(withoutCluster())} ${formatFlags(found.settings, found.endpoints)}`]
+    : attempts.flatMap(({ problems }) => problems);
+  return next.map((line) => `  ${line}`);
 }
 
 async function describeInstance(instance: Instance, inputs: DiscoveryInputs): Promise<readonly string[]> {
@@ -118,9 +140,5 @@ async function describeInstance(instance: Instance, inputs: DiscoveryInputs): Pr
   if (!isRunning && candidate.endpoints.length === 0) {
     return [`${label} ${state}`];
   }
-  const { found, attempts } = await connectTo(candidate, inputs);
-  const next = found
-    ? [`${renderForCaller(withoutCluster())} ${formatFlags(found.settings, found.endpoints)}`]
-    : attempts.flatMap(({ problems }) => problems);
-  return [`${label} ${state}`, ...next.map((line) => `  ${line}`)];
+  return [`${label} ${state}`, ...(await describeConnection(candidate, inputs))];
 }

@@ -5,7 +5,7 @@ import {
   isInUse,
   listComponentUnits,
 } from '../../../../etcd/connect/discovery/component-units.js';
-import { findNodeInstallation } from '../../../../etcd/connect/discovery/discover.js';
+import { findNodeInstallation } from '../../../../etcd/connect/discovery/place-list.js';
 import { controlPlaneOf, distributionOf } from '../../../../etcd/distributions/registry.js';
 import type { Environment } from '../../../../host/credentials/caller-kubeconfig.js';
 import { findCertificateDirectory } from '../../../../host/credentials/directory.js';

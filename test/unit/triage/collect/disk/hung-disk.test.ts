@@ -6,7 +6,7 @@ import { setImmediate } from 'node:timers/promises';
 import { noChoices } from '../../../../../source/actions/repair/choices.js';
 import { chooseRemedy, prepareRepair } from '../../../../../source/actions/repair/choose-remedy.js';
 import { findMember } from '../../../../../source/etcd/connect/discovery/discover.js';
-import { listCandidates } from '../../../../../source/etcd/connect/discovery/running/list-instances.js';
+import { listLocalMembers } from '../../../../../source/etcd/connect/discovery/running/local-clusters.js';
 import { isDiskHung } from '../../../../../source/host/disk-probe.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { collectGaps } from '../../../../../source/host/probe-budget.js';
@@ -159,6 +159,6 @@ test('a process whose disk hangs gets its data directory from the mount tables',
     '/proc/7/ns/mnt': '',
   });
   await Promise.all([1, 7].map((pid) => symlink('net:[1]', `${root}/proc/${pid}/ns/net`)));
-  const [candidate] = await listCandidates(machineHostFiles(root)).finally(resume);
-  assert.equal(candidate?.etcd?.dataDirectory, '/var/lib/etcd');
+  const [etcd] = await listLocalMembers(machineHostFiles(root)).finally(resume);
+  assert.equal(etcd?.dataDirectory, '/var/lib/etcd');
 });
