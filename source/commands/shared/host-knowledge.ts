@@ -1,5 +1,6 @@
 /** Lets a connection fall back on what this host's data directory and earlier runs know about the cluster. */
 
+import { setMemoryScope } from '../../etcd/connect/members/memory-scope.js';
 import { type ConnectOptions, type UserCredentials, usesVerifiedTls } from '../../etcd/connect/options.js';
 import type { Resolved } from '../../etcd/connect/resolve-connection.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
@@ -27,6 +28,7 @@ export function addHostKnowledge(
   const findMember = ownMember === undefined ? findOwnMember : async () => ownMember;
   const routed = { ...options, localRoutes };
   setProbeRoutes(localRoutes);
+  setMemoryScope(ownMember === undefined ? [] : [ownMember]);
   return {
     options: { ...routed, readKnownMembers: findMember && createMemberReader(findMember, routed, io) },
     async readHost(host = openHost(io.env)) {
@@ -36,9 +38,11 @@ export function addHostKnowledge(
       const { readUnfinishedRepair } = await import('../../actions/repair/unfinished.js');
       const ports = { acceptsConnections, isSwapInterrupted };
       const found = await readHost(host);
+      const installations = found.members ?? (found.etcd === undefined ? [] : [found.etcd]);
+      setMemoryScope(installations);
       return {
         ...found,
-        installations: found.members ?? (found.etcd === undefined ? [] : [found.etcd]),
+        installations,
         sqlStore: await readSqlStore(host, sqlStore, options.endpoints),
         repair: await observe(journalGap, readUnfinishedRepair(io.env)),
         ...createHostProbes(host, { ...ports, environment: io.env, options, nowMs: io.now }),

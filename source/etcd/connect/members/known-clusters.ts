@@ -7,11 +7,14 @@ import { writeFileAtomically } from '../../../base/files/write-atomically.js';
 import { hexId } from '../../../base/text/quantities.js';
 import { parseObject } from '../../../host/logs/log.js';
 import type { KnownMember } from '../../distributions/known-members.js';
+import { listScopeContainers } from './memory-scope.js';
 
 /** A cluster that this user has connected to. */
 export interface KnownCluster {
   /** Peer URLs of its members, without the scheme. This host's member stays here after its removal. */
   readonly peers: readonly string[];
+  /** The local containers in whose network `peers` are valid. Missing for other members, and before release 0.6. */
+  readonly containers?: readonly string[] | undefined;
   /** Undefined in a file of the first release. */
   readonly members?: readonly KnownMember[] | undefined;
   /** The endpoints at which it was asked, without the scheme. */
@@ -62,16 +65,21 @@ export class KnownClusters {
 
   /** Finds the cluster that was last seen with a member at one of these peer URLs, which have no scheme. */
   async findByPeer(peers: readonly string[]): Promise<KnownCluster | undefined> {
-    return (await this.#readAll()).find((each) => each.peers.some((peer) => peers.includes(peer)));
+    return (await this.#readAll()).find(
+      (each) => isInScope(each) && each.peers.some((peer) => peers.includes(peer)),
+    );
   }
 
   /** Remembers the cluster, in place of the clusters that were there before. */
   async remember(cluster: KnownCluster): Promise<void> {
     const before = (await this.#readAll()).filter((each) => isSamePlace(each, cluster));
     const endpoints = [...cluster.endpoints, ...before.flatMap((each) => each.endpoints)];
-    const path = join(this.#directory, nameOf(cluster));
+    const scope = [...listScopeContainers(), ...before.flatMap((each) => each.containers ?? [])];
+    const containers = scope.length === 0 ? undefined : [...new Set(scope)].slice(0, endpointsMax);
+    const path = join(this.#directory, nameOf({ ...cluster, containers }));
     const text = format({
       ...inherit(cluster, before),
+      containers,
       endpoints: [...new Set(endpoints)].slice(0, endpointsMax),
     });
     await makeDirectory(this.#directory);
@@ -123,14 +131,20 @@ function isSamePlace(one: KnownCluster, other: KnownCluster): boolean {
   const haveCommon = (a: readonly string[], b: readonly string[]): boolean =>
     a.some((each) => b.includes(each));
   return (
+    isInScope(one) &&
     haveCommon(one.peers, other.peers) &&
     (one.clusterId === other.clusterId || haveCommon(one.endpoints, other.endpoints))
   );
 }
 
-const nameOf = ({ peers, clusterId }: KnownCluster): string =>
+function isInScope({ containers }: KnownCluster): boolean {
+  const scope = listScopeContainers();
+  return containers === undefined || scope.length === 0 || containers.some((each) => scope.includes(each));
+}
+
+const nameOf = ({ peers, clusterId, containers = [] }: KnownCluster): string =>
   `${createHash('sha256')
-    .update([clusterId, ...peers.toSorted()].join())
+    .update([clusterId, ...peers.toSorted(), ...containers.toSorted()].join())
     .digest('hex')
     .slice(0, 16)}.json`;
 
@@ -144,15 +158,26 @@ function format(cluster: KnownCluster): string {
   }));
   const seenAt = new Date(seenAtMs).toISOString();
   const previous = cluster.previousId === undefined ? undefined : hexId(cluster.previousId);
-  return `${JSON.stringify({ cluster: hexId(clusterId), previous, revision, seenAt, acceptedAtMs, peers, endpoints, backups, store, members })}\n`;
+  return `${JSON.stringify({ cluster: hexId(clusterId), previous, revision, seenAt, acceptedAtMs, peers, containers: cluster.containers, endpoints, backups, store, members })}\n`;
 }
 
 const isId = (value: unknown): boolean => typeof value === 'string' && /^[0-9a-f]{1,16}$/u.test(value);
 
 /** undefined for a text that `format` has not made. */
 function parse(text: string): KnownCluster | undefined {
-  const { peers, endpoints, cluster, previous, revision, seenAt, acceptedAtMs, backups, store, members } =
-    parseObject(text.trimStart()) ?? {};
+  const {
+    peers,
+    endpoints,
+    cluster,
+    previous,
+    revision,
+    seenAt,
+    acceptedAtMs,
+    backups,
+    store,
+    members,
+    containers,
+  } = parseObject(text.trimStart()) ?? {};
   const seenAtMs = Date.parse(String(seenAt));
   const isValid =
     Array.isArray(peers) &&
@@ -163,6 +188,7 @@ function parse(text: string): KnownCluster | undefined {
   return isValid
     ? {
         peers: peers.map(String),
+        ...(Array.isArray(containers) && { containers: containers.map(String) }),
         members: Array.isArray(members) ? members.map(parseMember) : undefined,
         endpoints: endpoints.map(String),
         clusterId: BigInt(`0x${cluster}`),

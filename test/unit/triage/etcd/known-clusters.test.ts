@@ -3,9 +3,11 @@ import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { type KnownCluster, KnownClusters } from '../../../../source/etcd/connect/members/known-clusters.js';
+import { setMemoryScope } from '../../../../source/etcd/connect/members/memory-scope.js';
 import { findReplacement } from '../../../../source/triage/evidence/data-directories/earlier-data.js';
 import { temporaryDirectory } from '../../../support/node-core/temporary-backend.js';
 import { clusterId, clusterOf, membersOf, withStatus } from '../../../support/triage/cluster-evidence.js';
+import { containerOf } from '../../../support/triage/local-containers.js';
 
 const cluster = (host: number, change: Partial<KnownCluster> = {}): KnownCluster => ({
   peers: [`10.0.0.${host}:2380`],
@@ -65,4 +67,20 @@ test('a cluster is another one by its id, or when its revision went far back wit
   const why = { reason: 'timeout', message: 'no response' } as const;
   const silent = clusterOf(membersOf(3), { quorumRead: { known: false, why } });
   assert.equal(findReplacement(silent, seen(90_000_000)), undefined);
+});
+
+test('two Compose projects with the same peer URLs and cluster id are remembered apart', async (t) => {
+  const clusters = new KnownClusters(temporaryDirectory(t));
+  t.after(() => setMemoryScope([]));
+  const connect = (...ordinals: number[]) =>
+    setMemoryScope(ordinals.map((each) => containerOf(each, 'running')));
+  connect(1, 2);
+  await clusters.remember(cluster(1, { revision: 5_000 }));
+  connect(3, 4);
+  assert.equal(await clusters.find(cluster(1)), undefined);
+  assert.equal(await clusters.findByPeer(cluster(1).peers), undefined);
+  await clusters.remember(cluster(1, { revision: 7 }));
+  assert.equal((await clusters.find(cluster(1)))?.revision, 7);
+  connect(2);
+  assert.equal((await clusters.find(cluster(1)))?.revision, 5_000);
 });

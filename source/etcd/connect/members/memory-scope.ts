@@ -1,0 +1,17 @@
+/**
+ * The peer URLs of containers are only valid in their network. Two Compose projects with the same service names have the
+ * same peer URLs and the same cluster id, so only their containers tell the remembered clusters apart.
+ */
+
+import { oncePerRun } from '../../../base/current-run.js';
+import { type HostEtcd, keyOf } from '../../distributions/installation.js';
+
+const findScope = oncePerRun(() => ({ containers: [] as readonly string[] }));
+
+/** @param members the local members of the cluster that this run is connected to */
+export function setMemoryScope(members: readonly HostEtcd[]): void {
+  findScope().containers = members.filter(({ container }) => container?.hasOwnNetwork).map(keyOf);
+}
+
+/** Empty unless the connected cluster has local containers with a network of their own. */
+export const listScopeContainers = (): readonly string[] => findScope().containers;
