@@ -54,6 +54,8 @@ export const markRestart = (restarted?: readonly string[]): RestartMark => ({ re
 export const isRestartMark = (part: Part): part is RestartMark =>
   typeof part !== 'string' && 'restarted' in part;
 
+export const isSetting = (part: Part): part is Setting => typeof part !== 'string' && 'flag' in part;
+
 export const isCommand = (part: Part): part is TypedCommand => typeof part !== 'string' && 'program' in part;
 
 export const isMessage = (value: unknown): value is Message =>
@@ -93,3 +95,6 @@ export function editProse(text: Text, at: 0 | -1, edit: (prose: string) => strin
 
 export const mapProse = (text: Text, edit: (prose: string) => string): Text =>
   joinTexts(listParts(text).map((part) => (typeof part === 'string' ? edit(part) : part)));
+
+export const mapCommands = (text: Text, edit: (command: TypedCommand) => Part): Text =>
+  joinTexts(listParts(text).map((part) => (isCommand(part) ? edit(part) : part)));

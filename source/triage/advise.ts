@@ -8,6 +8,7 @@ export { listBalancerSteps } from './rules/kubernetes/endpoint.js';
 export { listCopyMoves } from './rules/kubernetes/host/manifest-copies.js';
 export { adviseOnType, saveBefore } from './rules/kubernetes/storage/versions.js';
 export { adviseOnCause, describeCorrection } from './rules/start/correction.js';
+export { describeLocalState, hasRivalData, listStartable } from './rules/start/local-starts.js';
 export {
   adviseNearerLeader,
   explainDataGap,
@@ -16,7 +17,7 @@ export {
   reopenTunnel,
   revokeUnusedAdvice,
 } from './rules/steps/advised-commands.js';
-export { describeWrongClusterRisk, keepOwnDataSteps } from './rules/steps/keep-own-data.js';
+export { describeKeepingOwnData, describeWrongClusterRisk } from './rules/steps/keep-own-data.js';
 export { renewAuthorities } from './rules/steps/kubeadm-commands.js';
 export {
   commandsOf,
@@ -39,5 +40,6 @@ export {
 export { explainWipe } from './rules/steps/prevent-wipe.js';
 export { describeSmallerQuota } from './rules/steps/raise-quota.js';
 export { nameSnapshot, saveSideCommand } from './rules/steps/save-side.js';
+export { selectMember } from './rules/steps/select-member.js';
 export { needsStop } from './rules/steps/stop-first.js';
 export { adviseUpgradeOfCrashed } from './rules/steps/upgrade-crashed.js';

@@ -20,8 +20,10 @@ import {
 } from '../../triage/evidence/cluster/responding-members.js';
 import { hasAlarm } from '../../triage/evidence/cluster/storage.js';
 import { describeData, findDownMember } from '../../triage/evidence/host/down-member.js';
-import { findHostEtcd, findMemberOnHost, isManagedCluster } from '../../triage/evidence/host/own-member.js';
+import { findHostEtcd, findLocalOf, isManagedCluster } from '../../triage/evidence/host/own-member.js';
+import { nameOwn } from '../../triage/evidence/host/shared-host.js';
 import { judgeData } from '../../triage/single-rules.js';
+import { describeLocalRescue, findViewCalled } from './local-steps.js';
 import type { RecoveryGuide } from './outline.js';
 import {
   beforeChoice,
@@ -63,7 +65,11 @@ export function describeDifferentData(
       ...running.map((group) => saveGroupCommand(evidence, group)),
       ...(ahead === undefined
         ? []
-        : [comment('This host’s member is stopped: copy its data directory to a safe place.')]),
+        : [
+            comment(
+              `${nameOwn(evidence, 'This host’s member')} is stopped: copy its data directory to a safe place.`,
+            ),
+          ]),
     ],
   };
   const disarm = hasAlarm(evidence, 'CORRUPT')
@@ -142,10 +148,7 @@ function listKeepSteps(kept: Members, evidence: ClusterEvidence): readonly Proce
   const present = leaving.filter((member) => isPresent(member, evidence));
   const side = buildSide(staying, leaving, evidence);
   const stop = (member: MemberEvidence): ProcedureStep =>
-    describeStop(
-      `${memberLabel(member)}${isPresent(member, evidence) ? '' : ', if it still exists'}`,
-      evidence,
-    );
+    describeStop(memberLabel(member), evidence, isPresent(member, evidence) ? '' : ', if it still exists');
   return [
     ...(hasQuorum
       ? [...present.map(stop), ...listRemovalSteps(side, evidence, present[0]?.peerUrls[0])]
@@ -165,9 +168,13 @@ const buildSide = (running: Members, absent: Members, evidence: ClusterEvidence)
 });
 
 const isPresent = (member: MemberEvidence, evidence: ClusterEvidence): boolean =>
-  member.status.known || member === findMemberOnHost(evidence);
+  member.status.known || findLocalOf(evidence, member) !== undefined;
 
 function describeRescue(name: string, evidence: ClusterEvidence): ProcedureStep {
+  const view = findViewCalled(evidence, name);
+  if (view !== undefined) {
+    return describeLocalRescue(view);
+  }
   const distribution = findHostEtcd(evidence)?.installation.kind;
   return {
     text: `On the host of ${name}: make it a new cluster of one`,

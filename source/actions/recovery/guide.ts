@@ -13,9 +13,9 @@ import {
   adviseUpgradeOfCrashed,
   commandsOf,
   describeCorrection,
+  describeKeepingOwnData,
   describeWrongClusterRisk,
   explainAbsentMounts,
-  keepOwnDataSteps,
 } from '../../triage/advise.js';
 import { isDefragmenting } from '../../triage/evidence/cluster/defragmentation.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
@@ -40,13 +40,25 @@ import { findSilentEndpoints } from '../../triage/evidence/cluster/silent-endpoi
 import { hasNoWrites } from '../../triage/evidence/data-directories/own-data.js';
 import { formatFacts } from '../../triage/evidence/facts.js';
 import { findDownMember, isDamaged, isListComplete } from '../../triage/evidence/host/down-member.js';
+import { isMissingHere } from '../../triage/evidence/host/missing-member.js';
 import {
   findHostEtcd,
   findLocal,
   findMemberOnHost,
   findStatefulSet,
+  hasSeveralLocal,
   isManagedCluster,
+  listLocalViews,
 } from '../../triage/evidence/host/own-member.js';
+import {
+  belongsHere,
+  findSharedView,
+  focusOnFailure,
+  isLocalDown,
+  nameHostOf,
+  nameLocal,
+  nameOwn,
+} from '../../triage/evidence/host/shared-host.js';
 import { isAnswering } from '../../triage/evidence/peers/answers.js';
 import { listBrokenVoterPaths } from '../../triage/evidence/peers/broken-paths.js';
 import {
@@ -63,6 +75,13 @@ import { findMountFault, judgePeerPaths, type Verdict } from '../../triage/singl
 import { describeDataDoubt, describeDifferentData, type KeyCounts } from './different-data.js';
 import { hasForeignMember, protectForeignMember } from './foreign-member.js';
 import { describeLeftCluster, describeManagedRejoin } from './left-cluster.js';
+import {
+  describeLocalMember,
+  describeLocalRecovery,
+  describeLocalSides,
+  findLocalSurvivor,
+} from './local-members.js';
+import { selectInGuide } from './local-steps.js';
 import type { RecoveryGuide, RecoveryProcedure } from './outline.js';
 import { adaptToPods } from './pods.js';
 import { offersChoice, preferRepair } from './prefer-repair.js';
@@ -79,11 +98,16 @@ import { describeSplitBrain } from './split-brain.js';
 
 /** @param advice what `repair` would do. Without it, the guide has the steps to type by hand */
 export function describeRecovery(
-  evidence: ClusterEvidence,
+  examined: ClusterEvidence,
   advice?: RepairAdvice,
   keyCounts: KeyCounts = new Map(),
 ): RecoveryGuide {
+  const evidence = focusOnFailure(examined);
   const split = findSplitBrain(evidence);
+  const ofLocalData = split === undefined ? describeLocalSides(evidence) : undefined;
+  if (ofLocalData !== undefined) {
+    return ofLocalData;
+  }
   const guide =
     split === undefined
       ? (describeDifferentData(evidence, keyCounts) ?? describeQuorum(evidence))
@@ -105,18 +129,15 @@ export function describeRecovery(
   };
   const restore = whole.ways.length === 0 ? whole.restore : undefined;
   const known = whole.quorum === 'held' && restore === undefined ? [] : describeKnownData(evidence);
-  return preferRepair(
-    { ...whole, first: [...describeTunnelDoubt(silent), ...whole.first, ...known], restore },
-    advice,
-    evidence,
-  );
+  const first = [...describeTunnelDoubt(silent), ...whole.first, ...known];
+  return preferRepair(selectInGuide({ ...whole, first, restore }, evidence), advice, evidence);
 }
 
 /** A command for another member has no connection flags, and alone would find another etcd or none. */
 function addEndpointNote(guide: RecoveryGuide, evidence: ClusterEvidence): RecoveryGuide {
   const note =
     'On a host with several instances of etcd, each command needs --endpoints and the certificates of the member that it is for. Add them where they are missing.';
-  return findHostEtcd(evidence)?.isChosenByEndpoint && guide.first.length > 0
+  return findHostEtcd(evidence)?.isChosenByEndpoint && guide.first.length > 0 && !hasSeveralLocal(evidence)
     ? { ...guide, first: [...guide.first, note] }
     : guide;
 }
@@ -170,9 +191,12 @@ function describeQuorum(evidence: ClusterEvidence): RecoveryGuide {
   const margin = measureMargin(evidence);
   const counts = `${margin.responding} of ${formatCount(margin.voters, 'voting member')} ${margin.responding === 1 ? 'responds' : 'respond'}, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
   const best = findNewestMember(evidence);
-  const common = { members: describeMembers(evidence, best), best: best && memberLabel(best.member) };
-  const joinable = findClusterWithoutHost(evidence) ?? findClusterForDamaged(evidence);
-  const rejoin = joinable === undefined ? [] : [describeRejoinProcedure(joinable, evidence)];
+  const survivor = evidence.quorumRead.known ? undefined : findLocalSurvivor(evidence, best);
+  const common = {
+    members: describeMembers(evidence, best, survivor),
+    best: survivor === undefined ? best && memberLabel(best.member) : nameLocal(survivor),
+  };
+  const rejoin = listRejoinProcedures(evidence);
   if (evidence.quorumRead.known) {
     const managed = describeManagedRejoin(evidence);
     return {
@@ -194,8 +218,21 @@ function describeQuorum(evidence: ClusterEvidence): RecoveryGuide {
         ? describeSilence(evidence)
         : `${describeTunnelView(evidence) ?? 'the quorum is lost'}: ${counts}`,
     first: [...describeOwnCauses(evidence), ...describeFirstSteps(evidence)],
-    ways: listLostQuorumProcedures(evidence, best?.member),
+    ways: hasSeveralLocal(evidence)
+      ? [describeLocalRecovery(evidence, best)]
+      : listLostQuorumProcedures(evidence, best?.member),
   };
+}
+
+/** Returns one procedure for all local members that have to join a cluster which responds. */
+function listRejoinProcedures(evidence: ClusterEvidence): readonly RecoveryProcedure[] {
+  const procedures = listLocalViews(evidence).flatMap((view) => {
+    const joinable = findClusterWithoutHost(view) ?? findClusterForDamaged(view);
+    return joinable === undefined ? [] : describeRejoinProcedure(joinable, view);
+  });
+  return procedures
+    .slice(0, 1)
+    .map(({ title }) => ({ title, steps: procedures.flatMap(({ steps }) => steps) }));
 }
 
 function describeWorkingCluster(
@@ -209,7 +246,8 @@ function describeWorkingCluster(
   }
   const margin = measureMargin(evidence);
   const dataDoubt = describeDataDoubt(evidence);
-  const need = rejoin.length === 0 ? describeNeed(evidence) : 'without this host’s member,';
+  const need =
+    rejoin.length === 0 || hasSeveralLocal(evidence) ? describeNeed(evidence) : 'without this host’s member,';
   const state = dataDoubt === undefined ? need : `${dataDoubt.title}, although`;
   const title = `${state} a quorum works together (${counts})`;
   const needsTriage =
@@ -311,14 +349,18 @@ function explainPossibleQuorum(
     return {
       title: `${describeRunning(rival)} in another cluster`,
       first: [
-        message`Do not start this host’s member while that cluster runs. To see its data, run ${onOtherHost('triage')} on a host of ${describeSide(rival)}.`,
-        ...(hasNoWrites(evidence) ? [] : [`To keep the data of this host instead, ${keepOwnDataSteps}.`]),
+        message`Do not start ${nameOwn(evidence, 'this host’s member')} while that cluster runs. To see its data, run ${onOtherHost('triage')} on a host of ${describeSide(rival)}.`,
+        ...(hasNoWrites(evidence)
+          ? []
+          : [
+              `To keep the data of ${nameOwn(evidence, 'this host')} instead, ${describeKeepingOwnData(evidence)}.`,
+            ]),
       ],
     };
   }
   if (findHostEtcd(evidence) !== undefined && findLocal(evidence)?.hungDisk !== undefined) {
     return {
-      title: 'the disk of this host’s member does not respond',
+      title: `the disk of ${nameOwn(evidence, 'this host’s member')} does not respond`,
       first: [
         `${wait} Its data is probably intact. If the disk is lost permanently, run this on another host, or after you have replaced the disk.`,
       ],
@@ -326,7 +368,7 @@ function explainPossibleQuorum(
   }
   if (isDefragmenting(evidence)) {
     return {
-      title: 'this host’s member is being defragmented',
+      title: `${nameOwn(evidence, 'this host’s member')} is being defragmented`,
       first: [`${wait} Do not restart the member, and run this again once the defragmentation has finished.`],
     };
   }
@@ -370,7 +412,7 @@ function explainPossibleQuorum(
     return {
       title: `enough members respond (${counts}), but they do not agree on a leader`,
       first: [
-        message`${wait} Read the log on their hosts: ${commandsOf(evidence).log}`,
+        message`${wait} Read the log on ${nameHostOf(evidence, evidence.members, 'their hosts')}: ${commandsOf(evidence, evidence.members).log}`,
         'Check that the members reach each other on the peer port, usually 2380.',
       ],
     };
@@ -445,9 +487,17 @@ function findNewestMember(evidence: ClusterEvidence): RespondingMember | undefin
   return chooseMember(voters.length > 0 ? voters : all, ({ status }) => status.revision);
 }
 
-function describeMembers(evidence: ClusterEvidence, best: RespondingMember | undefined): readonly string[] {
+function describeMembers(
+  evidence: ClusterEvidence,
+  best: RespondingMember | undefined,
+  survivor: ClusterEvidence | undefined,
+): readonly string[] {
   const stored = findValue(findLocal(evidence)?.stored)?.revision;
   return evidence.members.map((member) => {
+    const view = findSharedView(evidence, member);
+    if (view !== undefined) {
+      return describeLocalMember(view, view.focus === survivor?.focus);
+    }
     const { status } = member;
     const name = `${memberLabel(member)}${member.isLearner ? ', a learner' : ''}`;
     if (!status.known) {
@@ -459,17 +509,20 @@ function describeMembers(evidence: ClusterEvidence, best: RespondingMember | und
     }
     const { revision, raftIndex, term } = status.value;
     const data = `revision ${formatNumber(revision)}, raft index ${formatNumber(raftIndex)}, term ${formatNumber(term)}`;
-    return `${name}: ${data}${member === best?.member ? ' (the newest data that responds)' : ''}`;
+    return `${name}: ${data}${member === best?.member && survivor === undefined ? ' (the newest data that responds)' : ''}`;
   });
 }
 
-function describeOwnCauses(evidence: ClusterEvidence): readonly Text[] {
-  return (findDownMember(evidence)?.causes ?? []).map((cause) => {
+const describeOwnCauses = (evidence: ClusterEvidence): readonly Text[] =>
+  listLocalViews(evidence).flatMap(describeCauses);
+
+function describeCauses(view: ClusterEvidence): readonly Text[] {
+  return (findDownMember(view)?.causes ?? []).map((cause) => {
     const isCorrectable = hasCorrection(cause) && cause.concerns !== 'unknown';
     const advice = isCorrectable
       ? message` That needs no recovery: ${onExamined('triage')} shows the correction.`
       : '';
-    return message`This host’s member is down: ${cause.title}.${advice}`;
+    return message`${nameOwn(view, 'This host’s member')} is down: ${cause.title}.${advice}`;
   });
 }
 
@@ -486,7 +539,10 @@ function describeFirstSteps(evidence: ClusterEvidence): readonly Text[] {
       !isOutOfReach(member) &&
       !isUnstarted(member) &&
       !isAnswering(evidence, member) &&
-      member !== explained,
+      member !== explained &&
+      // The procedure starts the members that share this host.
+      !isLocalDown(evidence, member) &&
+      !isMissingHere(evidence, member),
   );
   const startAdded = findVoters(evidence).some((each) => isUnstarted(each) && !isAnswering(evidence, each))
     ? [
@@ -500,9 +556,9 @@ function describeFirstSteps(evidence: ClusterEvidence): readonly Text[] {
     silent.length === 0
       ? startAdded
       : [
-          message`If ${namesOf(silent)} can be started on the old data, do that: nothing is lost then. To see why a member is down: ${commandsOf(evidence).log}`,
+          message`If ${namesOf(silent)} can be started on the old data, do that: nothing is lost then. To see why a member is down: ${commandsOf(evidence, silent).log}`,
         ];
-  return evidence.members.length === 1
+  return evidence.members.length === 1 || evidence.members.every((member) => belongsHere(evidence, member))
     ? start
     : [
         message`This host may be partitioned from the others. Run ${onOtherHost('triage')} on the other hosts before you make a new cluster.`,

@@ -20,6 +20,7 @@ import {
   listNames,
   nameSide,
 } from '../../triage/evidence/split-brain/sides.js';
+import { describeLocalJoin, findViewCalled } from './local-steps.js';
 import type { RecoveryGuide, RecoveryProcedure } from './outline.js';
 
 /** The guide for a member that has started empty, while the other members still have the data. */
@@ -43,7 +44,12 @@ export function describeLeftCluster(
       text: `${there}: remove the member that has lost its data`,
       lines: [onOtherHost('member', 'remove', hexId(id))],
     }));
-  const join = describeJoin(evidence, surviving.running[0]?.peerUrl);
+  const peerUrl = surviving.running[0]?.peerUrl;
+  const views = listNames(own).flatMap((label) => findViewCalled(evidence, label) ?? []);
+  const joins =
+    views.length === 0
+      ? [describeJoin(evidence, peerUrl)]
+      : views.map((view) => describeLocalJoin(view, peerUrl ?? 'PEER_URL'));
   return {
     title: `${nameSide(own)} started without the data of the cluster, which still runs on ${nameSide(surviving)}`,
     first: [
@@ -54,7 +60,7 @@ export function describeLeftCluster(
     ways: [
       {
         title: `Join the cluster of ${nameSide(surviving)}`,
-        steps: [...(surviving.hasQuorum ? [] : [regainQuorum]), ...removals, join],
+        steps: [...(surviving.hasQuorum ? [] : [regainQuorum]), ...removals, ...joins],
       },
     ],
   };

@@ -5,7 +5,7 @@ import { comment, fileLine } from '../../messages/script.js';
 import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { memberLabel } from '../../triage/evidence/cluster/responding-members.js';
-import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
+import { findMemberOnHost, hasSeveralLocal } from '../../triage/evidence/host/own-member.js';
 import { startSentence } from '../../triage/result/finding.js';
 import { isKubernetesLink } from '../../triage/result/links.js';
 import { findChoiceFlag, type RepairAdvice } from '../../triage/result/repair-advice.js';
@@ -72,12 +72,15 @@ function preferRemedy(
   }
   if ('steps' in advice) {
     const lines = [...advice.steps.map(({ text }) => comment(`- ${text}`)), onExamined('repair')];
-    const text = 'Here: this shows its plan, asks first, and says what is left to do on other hosts';
+    const text = hasSeveralLocal(evidence)
+      ? 'Here: this shows its plan, and asks first'
+      : 'Here: this shows its plan, asks first, and says what is left to do on other hosts';
     return { ...guide, ways: [{ title: advice.title, steps: [{ text, lines }] }] };
   }
   const own = findMemberOnHost(evidence);
   const hasNewestData = guide.best === undefined || (own !== undefined && guide.best === memberLabel(own));
-  if (!hasNewestData || !offersChoice(advice, '--from')) {
+  // The procedure for several local members has made the choice already.
+  if (!hasNewestData || !offersChoice(advice, '--from') || hasSeveralLocal(evidence)) {
     return guide;
   }
   // The choices are comments, so that a pasted guide gives up no write.

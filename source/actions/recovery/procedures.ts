@@ -18,7 +18,7 @@ import { warnOfEarlierRevision } from '../../etcd/snapshots/revision-bump.js';
 import { message } from '../../messages/message.js';
 import { comment, type Script } from '../../messages/script.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
-import { listSafeStartCommands, listWalMoveCommands } from '../../triage/advise.js';
+import { listSafeStartCommands, listWalMoveCommands, selectMember } from '../../triage/advise.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findVoters, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
 import {
@@ -31,13 +31,16 @@ import {
   findHostEtcd,
   findLocal,
   findMemberOnHost,
+  hasSeveralLocal,
   listAbsentMembers,
 } from '../../triage/evidence/host/own-member.js';
+import { nameLocal } from '../../triage/evidence/host/shared-host.js';
 import { findRivalOfData } from '../../triage/evidence/split-brain/sides.js';
 import { hasCorrection } from '../../triage/evidence/start/cause.js';
 import { listStartDoubts } from '../../triage/evidence/start/start-doubt.js';
 import { joinSteps } from '../../triage/result/finding.js';
 import { findQuotaFlag, guessClientUrls } from '../plans/new-member.js';
+import { describeLocalJoin, findViewCalled } from './local-steps.js';
 import type { RecoveryProcedure } from './outline.js';
 import { chooseRestoreSource, findDamagedDirectory } from './restore-source.js';
 import { describeRejoining, runWhileStopped } from './steps.js';
@@ -232,15 +235,15 @@ export function describeDistributionRestore(
 export const describeRejoinProcedure = (
   memberNames: readonly string[],
   evidence: ClusterEvidence,
-): RecoveryProcedure => ({
-  title: `Join the cluster of ${formatList(memberNames.map(safeText))}`,
-  steps: [
-    {
-      text: 'Here: this compares the data of both sides, and says how to stop etcd first',
-      lines: [onExamined('rejoin', ...listRejoinArguments(evidence))],
-    },
-  ],
-});
+): RecoveryProcedure => {
+  const etcd = hasSeveralLocal(evidence) ? findLocal(evidence)?.etcd : undefined;
+  const rejoin = onExamined('rejoin', ...listRejoinArguments(evidence));
+  const text = `Here${etcd === undefined ? '' : `, for ${nameLocal(evidence)}`}: this compares the data of both sides, and says how to stop etcd first`;
+  return {
+    title: `Join the cluster of ${formatList(memberNames.map(safeText))}`,
+    steps: [{ text, lines: [etcd === undefined ? rejoin : selectMember(rejoin, etcd)] }],
+  };
+};
 
 /** A cluster that was seen only at its peer ports gets the password only if the operator names it. */
 const listRejoinArguments = (evidence: ClusterEvidence): readonly string[] => [
@@ -256,13 +259,14 @@ export function listProceduresAfterRescue(evidence: ClusterEvidence): readonly R
   // The rescue went back to an earlier revision, so the operator has already accepted the loss of the later writes.
   const wentBack =
     (findLocal(evidence)?.revisionBeforeRescue ?? 0) > (findRescuedRevision(evidence.clusterId) ?? 0);
-  const steps = listAbsentMembers(evidence).map((member) =>
-    describeRejoining(
-      { ...member, label: safeText(member.name || member.peerUrls.join()) },
-      rescuedUrls,
-      wentBack ? ['--accept-loss'] : [],
-    ),
-  );
+  const flags = wentBack ? ['--accept-loss'] : [];
+  const steps = listAbsentMembers(evidence).map((member) => {
+    const label = safeText(member.name || member.peerUrls.join());
+    const view = findViewCalled(evidence, label);
+    return view === undefined
+      ? describeRejoining({ ...member, label }, rescuedUrls, flags)
+      : describeLocalJoin(view, rescuedUrls[0] ?? 'PEER_URL', flags);
+  });
   return steps.length === 0 ? [] : [{ title: 'Bring back the members from before the rescue', steps }];
 }
 

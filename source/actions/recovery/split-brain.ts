@@ -9,7 +9,7 @@ import { comment } from '../../messages/script.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import { nameSnapshot, saveSideCommand } from '../../triage/advise.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { findHostEtcd, isManagedCluster } from '../../triage/evidence/host/own-member.js';
+import { findHostEtcd, hasSeveralLocal, isManagedCluster } from '../../triage/evidence/host/own-member.js';
 import type { ClusterSide } from '../../triage/evidence/split-brain/evidence.js';
 import {
   describeSides,
@@ -17,6 +17,7 @@ import {
   nameSide,
   type SplitBrain,
 } from '../../triage/evidence/split-brain/sides.js';
+import { findViewCalled, listStopLines, placeStep } from './local-steps.js';
 
 export const beforeChoice = [
   'Stop the clients, such as API servers, on all hosts until one side is left.',
@@ -41,11 +42,11 @@ export function describeSplitBrain(split: SplitBrain, evidence: ClusterEvidence,
       return {
         title: `Keep ${nameSide(kept)}; give up the writes of ${formatList(others.flatMap(listNames))}`,
         steps: [
-          ...listSaveSteps(all),
+          ...listSaveSteps(all, evidence),
           // All other sides stop first. While another side responds, a host that has joined may not know which cluster
           // is its own.
           ...others.flatMap(listNames).map((name) => describeStop(name, evidence)),
-          ...listAddressSteps(kept),
+          ...listAddressSteps(kept, evidence),
           ...listRemovalSteps(kept, evidence, others[0]?.running[0]?.peerUrl),
           ...listJoinSteps(kept, others, evidence, hasRepair),
           {
@@ -58,39 +59,43 @@ export function describeSplitBrain(split: SplitBrain, evidence: ClusterEvidence,
   } as const;
 }
 
-function listSaveSteps(sides: readonly ClusterSide[]): readonly ProcedureStep[] {
+function listSaveSteps(sides: readonly ClusterSide[], evidence: ClusterEvidence): readonly ProcedureStep[] {
   const lines = sides.flatMap((side) => saveSideCommand(side) ?? []);
   return [
     { text: 'Here: save each side, unless you have these files already', lines },
     ...sides
       .filter((side) => saveSideCommand(side) === undefined)
-      .map((side) => ({
-        text: `On the host of ${listNames(side)[0]}: save its side, which this host cannot reach`,
-        lines: [onOtherHost('snapshot', 'save', nameSnapshot(side))],
-      })),
+      .map((side) =>
+        placeStep(evidence, listNames(side)[0] ?? '', ': save its side, which this host cannot reach', [
+          onOtherHost('snapshot', 'save', nameSnapshot(side)),
+        ]),
+      ),
   ];
 }
 
-const listAddressSteps = ({ running }: ClusterSide): readonly ProcedureStep[] =>
+const listAddressSteps = ({ running }: ClusterSide, evidence: ClusterEvidence): readonly ProcedureStep[] =>
   running.flatMap(({ name, peerUrl, misaddressedId: id }) =>
     id === undefined
       ? []
-      : {
-          text: `On the host of ${safeText(name)}: give it a peer URL that the others can reach`,
-          lines: [onOtherHost('member', 'update', hexId(id), `--peer-urls=${peerUrl}`)],
-        },
+      : placeStep(evidence, safeText(name), ': give it a peer URL that the others can reach', [
+          onOtherHost('member', 'update', hexId(id), `--peer-urls=${peerUrl}`),
+        ]),
   );
 
-/** Assumes that all hosts run etcd the way that this host does. */
-export function describeStop(host: string, evidence: ClusterEvidence): ProcedureStep {
+/** A host with one member is taken as the model for the other hosts. */
+export function describeStop(label: string, evidence: ClusterEvidence, condition = ''): ProcedureStep {
+  const view = findViewCalled(evidence, label);
+  if (view !== undefined) {
+    return { text: `Here: stop ${label}`, lines: listStopLines(view) };
+  }
   const etcd = findHostEtcd(evidence);
   // Members that share a host have containers with different names.
   const stop =
-    etcd === undefined || etcd.isChosenByEndpoint
+    etcd === undefined || etcd.isChosenByEndpoint || hasSeveralLocal(evidence)
       ? []
       : listStopCommands({ ...etcd, parkedManifest: undefined });
   return {
-    text: `On the host of ${host}: stop etcd`,
+    text: `On the host of ${label}${condition}: stop etcd`,
     lines:
       stop.length > 0
         ? stop
@@ -111,10 +116,14 @@ export const listRemovalSteps = (
 ): readonly ProcedureStep[] =>
   kept.absent
     .filter(({ peerUrls }) => isManagedCluster(evidence) || !peerUrls.includes(firstUrl))
-    .map(({ id, name, isSilent }) => ({
-      text: `On the host of ${listNames(kept)[0]}: remove ${safeText(name)}${isSilent ? ', unless it runs or you can start it' : ''}. etcd adds no member while another member is missing`,
-      lines: [onOtherHost('member', 'remove', hexId(id))],
-    }));
+    .map(({ id, name, isSilent }) =>
+      placeStep(
+        evidence,
+        listNames(kept)[0] ?? '',
+        `: remove ${safeText(name)}${isSilent ? ', unless it runs or you can start it' : ''}. etcd adds no member while another member is missing`,
+        [onOtherHost('member', 'remove', hexId(id))],
+      ),
+    );
 
 export function listJoinSteps(
   kept: SideMembers,
@@ -133,7 +142,10 @@ export function listJoinSteps(
       ...[...silentUrls].map(([name, urls]) => describeManagedJoin(kept, name, urls, ifLeft)),
     ];
   }
-  const hosts = [...others.flatMap(listNames), ...new Set(silent.map(({ name }) => safeText(name) + ifLeft))];
+  const hosts = [
+    ...others.flatMap(listNames).map((label) => ({ label, condition: '' })),
+    ...[...new Set(silent.map(({ name }) => safeText(name)))].map((label) => ({ label, condition: ifLeft })),
+  ];
   const peerUrl = kept.running[0]?.peerUrl ?? '';
   const join = hasRepair
     ? [onOtherHost('repair', '--join', peerUrl)]
@@ -141,10 +153,9 @@ export function listJoinSteps(
         onOtherHost('rejoin', peerUrl, '--accept-loss'),
         comment('Follow the steps that it prints, until the member is promoted.'),
       ];
-  return hosts.map((host) => ({
-    text: `On the host of ${host}: join ${nameSide(kept)}`,
-    lines: join,
-  }));
+  return hosts.map(({ label, condition }) =>
+    placeStep(evidence, label, `${condition}: join ${nameSide(kept)}`, join),
+  );
 }
 
 /** `member add --wait` prints the distribution's own steps. */

@@ -9,7 +9,7 @@ import { isLocal } from '../../host/network/local-address.js';
 import { ignoreGaps } from '../../host/probe-budget.js';
 import type { RecentTimeline } from '../../keyspace/history/recent/recent-timeline.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { findServingOnHost } from '../../triage/evidence/host/own-member.js';
+import { findServingOnHost, listLocalViews } from '../../triage/evidence/host/own-member.js';
 import { findKubernetes, type Observations } from '../../triage/evidence/observations.js';
 import { judge } from '../../triage/judge.js';
 import type { Invocation } from '../shared/command.js';
@@ -38,7 +38,7 @@ const lastPartMs = 100;
 
 /** No file of the host names an etcd that was started by hand. The search for the WAL finds its process. */
 export const mayServeOnHost = (evidence: ClusterEvidence): boolean =>
-  findServingOnHost(evidence) !== undefined ||
+  listLocalViews(evidence).some(findServingOnHost) ||
   evidence.members.some(
     ({ status, clientUrls }) => status.known && clientUrls.map(findUrlHost).some(isLocal),
   );

@@ -3,6 +3,7 @@
 import { findValue } from '../../host/probe-result.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findKeyCount, findRespondingMembers } from '../../triage/evidence/cluster/responding-members.js';
+import { findNewestLocal } from '../../triage/evidence/data-directories/local-data.js';
 import { findLocal, findMemberOnHost } from '../../triage/evidence/host/own-member.js';
 import type { KubernetesCheck } from '../../triage/result/kubernetes-check.js';
 import type { Intent } from '../state/intent.js';
@@ -52,7 +53,7 @@ export function takeVerdict(
 /** Returns the data directory of this host's member if no member responds, and the disk does. */
 function findStoppedData(evidence: ClusterEvidence): string | undefined {
   const { host } = evidence;
-  const local = findLocal(evidence);
+  const local = findLocal(findNewestLocal(evidence) ?? evidence);
   const isReadable = findValue(local?.stored) !== undefined && local?.hungDisk === undefined;
   const isOwn = host?.isSource === true || findMemberOnHost(evidence) !== undefined;
   return isReadable && isOwn && findRespondingMembers(evidence).length === 0

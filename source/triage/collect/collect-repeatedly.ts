@@ -4,6 +4,7 @@ import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
 import { findMeasuredMembers } from '../evidence/cluster/measured-members.js';
 import { findRespondingMembers } from '../evidence/cluster/responding-members.js';
 import { findDownMember } from '../evidence/host/down-member.js';
+import { listLocalViews } from '../evidence/host/own-member.js';
 import { showsSlowness } from '../evidence/load/plan-measurement.js';
 import { hasStall, isEvenRound, type LatencyRound } from '../evidence/load/stalls.js';
 import { MetricsReader } from './cluster/metrics-reader.js';
@@ -79,7 +80,9 @@ export async function probeFurther(
     const reading = probes.filter(({ windowMs = 0 }) => windowMs === 0).map((probe) => start(probe));
     return addResults(...(await Promise.all([measuring, Promise.all(reading)])));
   }
-  const isDown = findRespondingMembers(first).length === 0 && (findDownMember(first)?.causes.length ?? 0) > 0;
+  const isDown =
+    findRespondingMembers(first).length === 0 &&
+    listLocalViews(first).some((view) => findDownMember(view)?.causes.length);
   const chosen = probes.filter(({ input }) => !isDown || input === 'host');
   const checking = chosen.flatMap((probe) => (probe.windowMs === undefined ? start(probe) : []));
   const sampling = isDown ? first : sampleCluster(ports, first, measuring);

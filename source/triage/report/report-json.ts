@@ -6,6 +6,7 @@ import { findValue } from '../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence/cluster/evidence.js';
 import { formatFacts } from '../evidence/facts.js';
 import { findLocal } from '../evidence/host/own-member.js';
+import { focusOnFailure } from '../evidence/host/shared-host.js';
 import type { StartEvidence } from '../evidence/start/cause.js';
 import { worseSeverity, worstSeverity } from '../result/severity.js';
 import { findingJson } from './finding-json.js';
@@ -15,7 +16,7 @@ import type { HostFacts, Report, Sizes } from './report.js';
 /** The report for programs. Fields that `triage`, `status` and `du` also print have the same names. */
 export function reportJson(report: Report): string {
   const { evidence, findings, commandFlags, connection, sizes, notices } = report;
-  const start = findLocal(evidence)?.start;
+  const start = findLocal(focusOnFailure(evidence))?.start;
   const json: Json = {
     time: new Date(report.atMs).toISOString(),
     etcdscope: programVersion,

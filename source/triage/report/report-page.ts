@@ -13,6 +13,7 @@ import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
 import { memberLabel } from '../evidence/cluster/responding-members.js';
 import { formatFacts } from '../evidence/facts.js';
 import { findLocal } from '../evidence/host/own-member.js';
+import { focusOnFailure } from '../evidence/host/shared-host.js';
 import type { StartEvidence } from '../evidence/start/cause.js';
 import { type Finding, findSign, isRemark, nextText } from '../result/finding.js';
 import { listAdviceItems } from '../result/finding-details.js';
@@ -42,7 +43,7 @@ export function reportPage(report: Report): string {
     ...describeSizes(report.sizes),
     '## This host',
     ...describeHost(report.host),
-    ...describeStart(findLocal(evidence)?.start),
+    ...describeStart(findLocal(focusOnFailure(evidence))?.start),
     '## Last hour',
     describeNotices(report),
     '',

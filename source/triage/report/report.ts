@@ -12,6 +12,7 @@ import type { CommandFlags } from '../../messages/command-flags.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../evidence/cluster/responding-members.js';
 import { findLocal, findMemberOnHost } from '../evidence/host/own-member.js';
+import { focusOnFailure } from '../evidence/host/shared-host.js';
 import type { LogEvidence } from '../evidence/logs/evidence.js';
 import { omitKeyNames } from '../evidence/split-brain/sides.js';
 import { omitWrittenKeys } from '../evidence/writes/evidence.js';
@@ -154,12 +155,13 @@ const omitPrefixes = ({ slowRequests, refusals = [], ...log }: LogEvidence): Log
 });
 
 function describeHost(evidence: ClusterEvidence): HostFacts {
-  const settings = findLocal(evidence)?.etcd?.settings;
+  const view = focusOnFailure(evidence);
+  const settings = findLocal(view)?.etcd?.settings;
   return {
     system: `${type()} ${release()} ${arch()}`,
     processors: cpus().length,
     memoryBytes: totalmem(),
-    etcd: settings && { member: findMemberOnHost(evidence)?.name || undefined, settings },
+    etcd: settings && { member: findMemberOnHost(view)?.name || undefined, settings },
   };
 }
 

@@ -7,10 +7,12 @@ import { resources } from '../../kubernetes/codec/resources.js';
 import type { ObjectsView, TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
 import { memberLabel } from '../evidence/cluster/responding-members.js';
-import { findHostEtcd, findMemberOnHost } from '../evidence/host/own-member.js';
+import { findHostEtcd, findMemberOnHost, findViewOf } from '../evidence/host/own-member.js';
+import { nameOwn } from '../evidence/host/shared-host.js';
 import { thisHost } from '../evidence/kubernetes/names.js';
 import { hasCauseTrait } from '../evidence/start/cause.js';
 import { type Finding, isAbout, type ObjectName, wholeCluster } from './finding.js';
+import { focusOnFinding } from './finding-view.js';
 import type { KubernetesCheck } from './kubernetes-check.js';
 import { isKubernetesLink } from './links.js';
 
@@ -76,7 +78,8 @@ export function findHostLog(
   if (advised !== undefined) {
     return typeof advised === 'object' ? advised : undefined;
   }
-  const etcd = findHostEtcd(evidence);
+  const view = focusOnFinding(evidence, finding);
+  const etcd = findHostEtcd(view);
   const { log, kubelet } = supervisorOf(etcd);
   // The kubelet also logs why it cannot use the runtime.
   if (
@@ -96,8 +99,10 @@ export function findHostLog(
   if (name !== 'etcd') {
     return findComponentLog(name, check);
   }
-  const isOwn = program === name || isOfOwnMember(finding, evidence);
-  return isOwn && etcd !== undefined && log.kind !== 'unknown' ? { name, source: log } : undefined;
+  const isOwn = program === name || isOfOwnMember(finding, view);
+  return isOwn && etcd !== undefined && log.kind !== 'unknown'
+    ? { name: nameOwn(view, name), source: log }
+    : undefined;
 }
 
 /** Returns the log of a program whose run has ended. Undefined if it ran on another host. */
@@ -111,10 +116,10 @@ export function findRunLog(
       ? findComponentLog(program, check)
       : undefined;
   }
-  const [member, { log }] = [findMemberOnHost(evidence), supervisorOf(findHostEtcd(evidence))];
-  return member && memberLabel(member) === host && log.kind !== 'unknown'
-    ? { name: program, source: log }
-    : undefined;
+  const member = evidence.members.find((each) => memberLabel(each) === host);
+  const view = member && findViewOf(evidence, member);
+  const { log } = supervisorOf(view && findHostEtcd(view));
+  return view && log.kind !== 'unknown' ? { name: nameOwn(view, program), source: log } : undefined;
 }
 
 function findComponentLog(program: string, check: KubernetesCheck): HostLog | undefined {

@@ -21,18 +21,25 @@ const isSteps = (value: unknown): value is Steps =>
 
 export const buildStep = (next: Steps, ...commands: readonly TypedCommand[]): Advice => ({ next, commands });
 
-/** Writes the settings in the advice as this host has them. */
-export function placeAdvice<T extends Advice>(advice: T, place: SettingPlace | undefined): T {
+/** Edits each step, and each command below a step. */
+export function mapAdvice<T extends Advice>(
+  advice: T,
+  write: (text: Text) => Text,
+  edit = (command: TypedCommand): TypedCommand => command,
+): T {
   const { next, commands } = advice;
-  const write = (text: Text) => placeSettings(text, place);
   return {
     ...advice,
     next: typeof next === 'string' || isMessage(next) ? write(next) : next.map(write),
     ...(commands && {
-      commands: commands.map((each) => (each.step ? { ...each, step: write(each.step) } : each)),
+      commands: commands.map((each) => (each.step ? { ...edit(each), step: write(each.step) } : edit(each))),
     }),
   };
 }
+
+/** Writes the settings in the advice as this host has them. */
+export const placeAdvice = <T extends Advice>(advice: T, place: SettingPlace | undefined): T =>
+  mapAdvice(advice, (text) => placeSettings(text, place));
 
 /** Puts a condition before the first step. */
 export const prefixSteps = (prefix: string, steps: Steps): Steps =>

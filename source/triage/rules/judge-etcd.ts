@@ -53,6 +53,7 @@ import { peerSpeedRule } from './peers/peer-speed.js';
 import { refusalsRule } from './refusals/refusals.js';
 import { type CodeOf, runRule } from './rule.js';
 import { sqlStoreRules } from './sql-store/judge.js';
+import { adviseNewContainers } from './steps/container-settings.js';
 import { adviseForPods } from './steps/pods.js';
 import { addRestartNote } from './steps/restart-note.js';
 import { stopMemberFirst } from './steps/stop-first.js';
@@ -149,7 +150,10 @@ function judgeView(evidence: ClusterEvidence): readonly Finding<EtcdRule>[] {
   );
   return stopMemberFirst(ordered, ofRaft).map((finding) =>
     placeAdvice(
-      addRestartNote(adviseForPods(addSuspects(finding, evidence), ofRaft), ofRaft),
+      adviseNewContainers(
+        addRestartNote(adviseForPods(addSuspects(finding, evidence), ofRaft), ofRaft),
+        ofRaft,
+      ),
       findHostEtcd(evidence)?.settingPlace,
     ),
   );

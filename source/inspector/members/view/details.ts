@@ -12,6 +12,7 @@ import {
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { describeRunner } from '../../../etcd/distributions/runner-name.js';
 import { findFailure } from '../../../host/probe-result.js';
 import { describeMetrics } from '../../../triage/evidence/cluster/describe-metrics.js';
 import type {
@@ -22,6 +23,8 @@ import type {
 } from '../../../triage/evidence/cluster/evidence.js';
 import { describeDetour } from '../../../triage/evidence/cluster/responding-members.js';
 import { isAboutMember } from '../../../triage/evidence/cluster/storage.js';
+import { findLocal } from '../../../triage/evidence/host/own-member.js';
+import { findSharedView } from '../../../triage/evidence/host/shared-host.js';
 
 const labelWidth = 13;
 
@@ -46,11 +49,19 @@ function detailsOf(evidence: ClusterEvidence, member: MemberEvidence, nowMs: num
   return [
     ['id', member.id === undefined ? 'not known' : hexId(member.id)],
     ['endpoint', endpointText(member)],
+    ...localDetails(evidence, member),
     ['peers', member.peerUrls.map((url) => safeText(url)).join(' ') || 'not known'],
     ...(status.known ? statusDetails(status.value) : [['no status', findFailure(status) ?? ''] as const]),
     ['certificate', certificateText(member, nowMs)],
     ...metricsDetails(evidence, member),
   ];
+}
+
+function localDetails(evidence: ClusterEvidence, member: MemberEvidence): readonly Detail[] {
+  const etcd = findLocal(findSharedView(evidence, member))?.etcd;
+  const runner = etcd && describeRunner(etcd);
+  const place = etcd?.clientUrls[0] === undefined ? '' : `, at ${safeText(etcd.clientUrls[0])}`;
+  return runner === undefined ? [] : [['on this host', runner + place]];
 }
 
 function metricsDetails(evidence: ClusterEvidence, { metrics }: MemberEvidence): readonly Detail[] {

@@ -3,6 +3,7 @@
 import type { Row, Span } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import { listLocalViews } from '../../../triage/evidence/host/own-member.js';
 import { listBrokenPaths } from '../../../triage/evidence/peers/broken-paths.js';
 import { listPeerLines, type PathCell, pathSigns } from '../../../triage/evidence/peers/describe-table.js';
 import { type Column, columnWidth, tableHeading, tableRow } from '../../components/table.js';
@@ -14,10 +15,11 @@ const toSpan = (cell: PathCell | undefined): Span =>
 
 /** Empty while no path is broken. */
 export function peerRows(evidence: ClusterEvidence, width: number): readonly Row[] {
-  if (listBrokenPaths(evidence).length === 0) {
+  const view = listLocalViews(evidence).find((each) => listBrokenPaths(each).length > 0);
+  if (view === undefined) {
     return [];
   }
-  const cells = listPeerLines(evidence).map(({ name, address, outgoing, incoming }) => [
+  const cells = listPeerLines(view).map(({ name, address, outgoing, incoming }) => [
     span(name),
     span(address, 'dim'),
     toSpan(outgoing),

@@ -33,6 +33,7 @@ import {
   memberLabel,
 } from '../../../triage/evidence/cluster/responding-members.js';
 import { measureQuotaUse } from '../../../triage/evidence/cluster/storage.js';
+import { findLocalOf } from '../../../triage/evidence/host/own-member.js';
 import { roundTripGuidanceMs } from '../../../triage/evidence/load/slow-reads.js';
 import type { Finding } from '../../../triage/result/finding.js';
 import { memberSeverity } from '../../../triage/result/member-severity.js';
@@ -255,18 +256,25 @@ function roleCell(member: MemberEvidence, status: MemberStatus | undefined, evid
     if (!member.status.known && member.status.why.reason === 'other-cluster') {
       return span('foreign', 'critical');
     }
+
     const role = findRole(evidence, member);
     if (role !== undefined) {
       return span(role, 'dim');
     }
     const mayRun = !member.status.known && mayBeHealthy(member.status.why);
-    return mayRun ? span('unknown', 'dim') : span('silent', 'critical');
+    return mayRun ? span('unknown', 'dim') : span(describeSilence(member, evidence), 'critical');
   }
   if (status.leader === status.memberId) {
     return span('leader', 'accent');
   }
   return member.isLearner ? span('learner', 'dim') : span('follower');
 }
+
+/** The column has eight cells. */
+const containerStates = { running: 'silent', restarting: 'restarts', paused: 'paused', stopped: 'stopped' };
+
+const describeSilence = (member: MemberEvidence, evidence: ClusterEvidence): string =>
+  containerStates[findLocalOf(evidence, member)?.etcd?.container?.state ?? 'running'];
 
 /** Says what this program has done to a member, which explains its silence. */
 function processCell({ name }: MemberEvidence, own: OwnState | undefined): Span | undefined {

@@ -14,7 +14,7 @@ import { isS3Url } from '../../../etcd/s3/location.js';
 import type { ListedSnapshot } from '../../../etcd/snapshots/listed-file.js';
 import type { OlderClusterData, OlderData, Search } from '../../../etcd/snapshots/older-data.js';
 import { ignoreFailedReads } from '../../../host/failed-reads.js';
-import { openHost } from '../../../host/host-files.js';
+import { type HostFiles, openHost } from '../../../host/host-files.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { observe, observeOrDefault } from '../../../host/observe.js';
 import { collectGaps, hasEtcdGaps } from '../../../host/probe-budget.js';
@@ -35,6 +35,7 @@ import {
   findLocal,
   findMemberOnHost,
   findServingOnHost,
+  listLocalViews,
   listOwnPeerUrls,
 } from '../../evidence/host/own-member.js';
 import type { SampledData } from '../data-directories/restored-copies.js';
@@ -95,6 +96,21 @@ function keepOwnPeers(
     ...remembered.filter((peer) => (own.length === 0 ? evidence.host?.isSource : own.includes(peer))),
   ];
   return { ...now, peers: [...new Set([...now.peers, ...kept])] };
+}
+
+/** Containers in another network may have the same peer URLs, and their data may lie next to the data of this cluster. */
+async function listForeignDirectories(
+  host: HostFiles,
+  evidence: ClusterEvidence,
+): Promise<readonly string[]> {
+  if (!findHostEtcd(evidence)?.container?.hasOwnNetwork) {
+    return [];
+  }
+  const { listLocalMembers } = await import('../../../etcd/connect/discovery/running/local-clusters.js');
+  const own = (evidence.installations ?? []).map(({ etcd }) => etcd?.dataDirectory);
+  return (await listLocalMembers(host)).flatMap(({ dataDirectory }) =>
+    own.includes(dataDirectory) ? [] : (dataDirectory ?? []),
+  );
 }
 
 /** Adds to the evidence what this user and this host know about the cluster from earlier. */
@@ -525,20 +541,28 @@ export class LocalEvidence {
       urls.some((url) => peers.includes(plainUrl(url)));
     const { removedDataPlace } = distributionOf(findHostEtcd(evidence)?.installation);
     const { findOlderData } = await import('../../../etcd/snapshots/older-data.js');
-    return findOlderData(openHost(this.#options.environment), revision, {
+    const host = openHost(this.#options.environment);
+    const { dataDirectory } = findHostEtcd(evidence) ?? {};
+    const found = await findOlderData(host, revision, {
       isOfCluster,
       removedDataPlace,
-      dataDirectory: findHostEtcd(evidence)?.dataDirectory,
+      dataDirectory,
       ...search,
     });
+    const foreign = found.length === 0 ? [] : await listForeignDirectories(host, evidence);
+    return found.filter(({ path }) => !foreign.includes(path));
   }
 
   /** Searches once for each replaced cluster. */
   async #findOlderData(evidence: ClusterEvidence, now: KnownCluster): Promise<readonly OlderClusterData[]> {
     this.#olderData ??= this.#search(evidence, now);
     // The data of a member that serves has grown since its revision was read.
-    const live = findServingOnHost(evidence) && findLocal(evidence)?.etcd?.dataDirectory;
-    return (await observeOrDefault(searchGap, this.#olderData, [])).filter(({ path }) => path !== live);
+    const live = listLocalViews(evidence).map(
+      (view) => findServingOnHost(view) && findLocal(view)?.etcd?.dataDirectory,
+    );
+    return (await observeOrDefault(searchGap, this.#olderData, [])).filter(
+      ({ path }) => !live.includes(path),
+    );
   }
 
   /** undefined when no member responds, or when peer URLs are loopback URLs, which many clusters have. */

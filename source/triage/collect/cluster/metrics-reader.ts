@@ -5,7 +5,7 @@ import type { MetricsReading } from '../../../etcd/metrics/reading.js';
 import { summarizeReadings } from '../../../etcd/metrics/summarize-readings.js';
 import { buildProbeFailure, type ProbeFailure, type ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../../evidence/cluster/evidence.js';
-import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findLocalOf } from '../../evidence/host/own-member.js';
 import { type MetricsPorts, requestMetrics } from '../requests.js';
 
 /** Metrics are read less often than the status, because a page has some hundred kilobytes. */
@@ -86,8 +86,7 @@ export class MetricsReader {
     if (running !== undefined || !(isDue || (isLive === true && known.liveDueMs <= soonMs))) {
       return running ?? Promise.resolve();
     }
-    const isOnHost = findMemberOnHost(evidence) === member;
-    const urls = [endpoint, ...(isOnHost ? (findLocal(evidence)?.etcd?.metricsUrls ?? []) : [])];
+    const urls = [endpoint, ...(findLocalOf(evidence, member)?.etcd?.metricsUrls ?? [])];
     const reading = this.#read(id, urls, isDue).finally(() => this.#running.delete(id));
     this.#running.set(id, reading);
     return reading;

@@ -22,7 +22,7 @@ import { checkValues } from './flags/values.js';
 import { type Member, type Result, type Results, readMember } from './member.js';
 import { checkAddresses } from './network/lost-addresses.js';
 import { checkOwnPorts } from './network/own-ports.js';
-import { checkFrozen, checkHolders } from './process/holders.js';
+import { checkFrozen, checkHolders, checkPaused } from './process/holders.js';
 import { checkOpenFiles } from './process/open-files.js';
 
 type Outcome = Results | Result | undefined;
@@ -62,7 +62,7 @@ const startChecks: Checks = [
   ['the sandbox of its unit', checkSandbox],
   ['addresses', inHostNetwork(checkAddresses)],
   ['ports', inHostNetwork(checkHolders)],
-  ['the process', inHostNetwork(checkFrozen)],
+  ['the process', (member) => checkPaused(member) ?? inHostNetwork(checkFrozen)(member)],
   ['the firewall', inHostNetwork(checkOwnPorts)],
   ['owner of the data', checkOwner],
   ['certificates', checkCertificates],

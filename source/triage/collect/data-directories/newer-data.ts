@@ -3,10 +3,13 @@
 import { posix } from 'node:path';
 import { hourMs } from '../../../base/text/quantities.js';
 import { ignoreUnreadable } from '../../../etcd/connect/discovery/optional-files.js';
-import { listContainerMembers } from '../../../etcd/connect/discovery/running/list-instances.js';
+import {
+  findLocalCluster,
+  listLocalMembers,
+} from '../../../etcd/connect/discovery/running/local-clusters.js';
 import { withConfigurationFile } from '../../../etcd/connect/discovery/settings-file.js';
 import { listServices } from '../../../etcd/connect/discovery/system-service.js';
-import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { type HostEtcd, keyOf } from '../../../etcd/distributions/installation.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { isKeptData } from '../../../etcd/files/kept-data.js';
 import { chooseSide } from '../../../etcd/identity/choose-side.js';
@@ -135,10 +138,8 @@ async function isUnstartedRestore(host: HostFiles, directory: string): Promise<b
  * Lists the data directories of this host's other etcds, such as etcd-events. A copy of the member's manifest does not
  * count.
  */
-async function listOtherEtcdData(
-  host: HostFiles,
-  { installation, parkedManifest, dataDirectory = '' }: HostEtcd,
-): Promise<readonly string[]> {
+async function listOtherEtcdData(host: HostFiles, etcd: HostEtcd): Promise<readonly string[]> {
+  const { installation, parkedManifest, dataDirectory = '' } = etcd;
   const manifests = [
     ...(await readManifests(host)),
     ...(parkedManifest === undefined ? [] : await listMovedManifests(host, 'etcd')),
@@ -156,13 +157,17 @@ async function listOtherEtcdData(
   };
   await ignoreUnreadable(addServices());
   const { isContainer, managedClusters, dataPlaces = [] } = distributionOf(installation);
-  const containers = isContainer ? await listContainerMembers(host) : [];
+  // Next to a unit, a process of another cluster may be somebody's trial of a restore.
+  const instances =
+    isContainer || etcd.pid !== undefined
+      ? await listLocalMembers(host)
+      : await findLocalCluster(host, keyOf(etcd));
   const managed = await Promise.all(
     (managedClusters ? dataPlaces : []).map((place) => expandPlace(host, place)),
   );
   return [
     ...others.flatMap((program) => findFlagPath(program, 'data-dir') ?? []),
-    ...containers.flatMap((each) => each.dataDirectory ?? []),
+    ...instances.flatMap((each) => each.dataDirectory ?? []),
     // Each cluster of kops has its own volume.
     ...managed.flat().filter((path) => posix.dirname(path) !== posix.dirname(dataDirectory)),
   ];

@@ -261,5 +261,13 @@ async function examineData(
   };
 }
 
-const isListening = async ({ clientUrls: [url] }: HostEtcd, ports: ExaminationPorts): Promise<boolean> =>
-  url !== undefined && ports.acceptsConnections(url);
+/** Another program may have the published port or the address of a container that does not run. */
+async function isListening(
+  { clientUrls: [url], container }: HostEtcd,
+  ports: ExaminationPorts,
+): Promise<boolean> {
+  if (container !== undefined && container.state !== 'running') {
+    return container.state === 'paused';
+  }
+  return url !== undefined && ports.acceptsConnections(url);
+}

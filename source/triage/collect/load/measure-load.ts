@@ -4,7 +4,7 @@ import { summarizeReadings } from '../../../etcd/metrics/summarize-readings.js';
 import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findLocalOf, hasSeveralLocal } from '../../evidence/host/own-member.js';
 import { findBusyMembers } from '../../evidence/load/busy-members.js';
 import type { LoadEvidence } from '../../evidence/load/evidence.js';
 import { listUnresponsive } from '../../evidence/load/failing-members.js';
@@ -25,16 +25,13 @@ export async function startLoadMeasurement(
   evidence: ClusterEvidence,
   isThorough: boolean,
 ): Promise<() => Promise<LoadEvidence>> {
-  const [own, etcd] = [findMemberOnHost(evidence), findLocal(evidence)?.etcd];
   const unresponsive = listUnresponsive(evidence);
-  const isRunningHere = own !== undefined && (own.status.known || unresponsive.includes(own));
-  const report = isRunningHere ? await ports.readHost?.().catch(() => undefined) : undefined;
-  const finishHost = etcd && (await report?.startHostLoad(etcd, isThorough));
+  const finishHost = await startLocalLoad(ports, evidence, isThorough);
   const busy = findBusyMembers(evidence).map(({ member }) => member);
   const [startMs, ioBefore] = [ports.nowMs(), await readOwnIo()];
   const wanted = evidence.members.filter((member) => unresponsive.includes(member) || busy.includes(member));
   const reading = wanted.map(async (member) => {
-    const urls = [member.endpoint ?? [], (member === own && etcd?.metricsUrls) || []].flat();
+    const urls = [member.endpoint ?? [], findLocalOf(evidence, member)?.etcd?.metricsUrls ?? []].flat();
     return { member, first: await readMetrics(ports, member, urls) };
   });
   const started = await Promise.all(reading);
@@ -52,9 +49,31 @@ export async function startLoadMeasurement(
         writtenBytes: (io.written - ioBefore.written) / seconds,
       },
       members: members.flat(),
-      ...(await finishHost?.()),
+      ...(await finishHost()),
     };
   };
+}
+
+async function startLocalLoad(ports: LoadPorts, evidence: ClusterEvidence, isThorough: boolean) {
+  const unresponsive = listUnresponsive(evidence);
+  const running = evidence.members
+    .filter((member) => member.status.known || unresponsive.includes(member))
+    .flatMap((member) => findLocalOf(evidence, member) ?? []);
+  const report = running.length > 0 ? await ports.readHost?.().catch(() => undefined) : undefined;
+  const started = await Promise.all(
+    running.map(async ({ key, etcd }) => ({
+      key,
+      finish: etcd && (await report?.startHostLoad(etcd, isThorough)),
+    })),
+  );
+  return async (): Promise<Partial<LoadEvidence> | undefined> =>
+    hasSeveralLocal(evidence)
+      ? {
+          installations: await Promise.all(
+            started.map(async ({ key, finish }) => ({ key, ...(await finish?.()) })),
+          ),
+        }
+      : started[0]?.finish?.();
 }
 
 /**

@@ -1,6 +1,12 @@
 import { collectGaps, describeGaps } from '../../../host/probe-budget.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findHostEtcd, findLocal } from '../../evidence/host/own-member.js';
+import { findNewestLocal } from '../../evidence/data-directories/local-data.js';
+import {
+  findHostEtcd,
+  findLocal,
+  findServingOnHost,
+  listLocalViews,
+} from '../../evidence/host/own-member.js';
 import { isClusterResponding, listSplitCandidates } from '../../evidence/split-brain/sides.js';
 import { type ReadHost, settleHost } from '../host/host-report.js';
 
@@ -13,9 +19,10 @@ export async function addSplitEvidence(
   read: ReadHost | undefined,
   signal: AbortSignal,
 ): Promise<ClusterEvidence> {
+  const view = chooseView(evidence);
   const hasCandidates = findHostEtcd(evidence) !== undefined || listSplitCandidates(evidence).length > 0;
   // The search reads the data of this host's member.
-  if (read === undefined || !hasCandidates || findLocal(evidence)?.hungDisk !== undefined) {
+  if (read === undefined || !hasCandidates || findLocal(view)?.hungDisk !== undefined) {
     return evidence;
   }
   const { probedAtMs } = evidence;
@@ -32,7 +39,7 @@ export async function addSplitEvidence(
   }
   const { value: split, gaps } = await collectGaps(() =>
     report.value
-      .findSplit(evidence, signal)
+      .findSplit(view, signal)
       .catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error))),
   );
   return {
@@ -49,3 +56,9 @@ const fingerprint = (evidence: ClusterEvidence): string =>
   [...evidence.members, ...listSplitCandidates(evidence)].map(({ id }) => id).join() +
   evidence.quorumRead.known +
   isClusterResponding(evidence);
+
+/** The own side is the side of a local member that serves, or else of the newest local data. */
+const chooseView = (evidence: ClusterEvidence): ClusterEvidence =>
+  listLocalViews(evidence).find((view) => findServingOnHost(view) && !findLocal(view)?.hungDisk) ??
+  findNewestLocal(evidence) ??
+  evidence;

@@ -16,7 +16,13 @@ import type { HostFiles } from '../../../host/host-files.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { buildProbeFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import { changeLocal, findHostEtcd, findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
+import {
+  changeLocal,
+  findHostEtcd,
+  findLocal,
+  findLocalOf,
+  findMemberOnHost,
+} from '../../evidence/host/own-member.js';
 import type { SplitEvidence } from '../../evidence/split-brain/evidence.js';
 import { isClusterResponding, listSplitCandidates } from '../../evidence/split-brain/sides.js';
 import { createTimeoutSignal } from '../requests.js';
@@ -118,7 +124,7 @@ const isUnreadable = ({ status }: MemberEvidence): boolean =>
 
 /** Gives a listed member the URLs that lead to it, which may not be the listed URLs. */
 function addReachableUrls(member: MemberEvidence, evidence: ClusterEvidence): KnownMember {
-  const configured = member === findMemberOnHost(evidence) ? (findLocal(evidence)?.etcd?.peerUrls ?? []) : [];
+  const configured = findLocalOf(evidence, member)?.etcd?.peerUrls ?? [];
   const { endpoint, status, peerUrls } = member;
   const wasAsked = endpoint !== undefined && (status.known || status.why.reason !== 'not-asked');
   return {

@@ -65,7 +65,17 @@ export async function findFormerMembers(
   ]);
   const rescue = rescues.find(({ clusterId }) => clusterId === evidence.clusterId);
   const replaced = findLocal(evidence)?.membersBeforeRescue ?? [];
-  const others = [...listConfigured(etcd).slice(1), ...(earlier?.members ?? []), ...removed, ...callers];
+  // Each local member may have been set up with other peers.
+  const siblings = (evidence.installations ?? []).flatMap((each) =>
+    each.etcd && each.etcd !== etcd ? listConfigured(each.etcd) : [],
+  );
+  const others = [
+    ...listConfigured(etcd).slice(1),
+    ...siblings,
+    ...(earlier?.members ?? []),
+    ...removed,
+    ...callers,
+  ];
   const former = [...replaced, ...(rescue?.previous.members.map(createMember) ?? []), ...others]
     .filter(({ peerUrls }) => peerUrls.length > 0 && !sharesUrl(peerUrls, listed))
     .reduce(addMember, [])
@@ -102,11 +112,12 @@ async function readRemovedMembers(host: HostFiles, etcd: HostEtcd): Promise<read
  * peer port.
  */
 async function listCallers(
-  { peerUrls }: HostEtcd,
+  { peerUrls, container }: HostEtcd,
   listed: readonly string[],
 ): Promise<readonly KnownMember[]> {
   const own = parseEndpointUrl(peerUrls.find((url) => !isLoopbackUrl(url)) ?? '');
-  if (own === undefined) {
+  // The sockets of this host are not those of a container with its own network.
+  if (own === undefined || container?.hasOwnNetwork) {
     return [];
   }
   const known = new Set(

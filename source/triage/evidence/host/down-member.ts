@@ -2,12 +2,13 @@
 
 import { formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { isAhead } from '../../../etcd/identity/choose-side.js';
 import type { ManifestProof } from '../../../host/last-run/last-run.js';
 import { findFailure, findValue, type ProbeFailure } from '../../../host/probe-result.js';
 import { isDefragmenting } from '../cluster/defragmentation.js';
-import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
+import type { ClusterEvidence, LocalInstallation, MemberEvidence } from '../cluster/evidence.js';
 import { findVoters, mayBeHealthy, newestRevision } from '../cluster/responding-members.js';
 import { contradictsServing } from '../data-directories/local-data.js';
 import { hasNoWrites } from '../data-directories/own-data.js';
@@ -15,7 +16,7 @@ import { findRivalOfData } from '../split-brain/sides.js';
 import { isOutOfConnections, needsReplacementData, type StartCause } from '../start/cause.js';
 import { judgeMemberPast, type MemberPast } from '../start/member-past.js';
 import { type DataState, selectCauses } from '../start/select-causes.js';
-import { findHostEtcd, findLocal, findMemberOnHost } from './own-member.js';
+import { findHostEtcd, findLocal, findMemberOnHost, hasSeveralLocal } from './own-member.js';
 
 export interface DownMember {
   readonly etcd: HostEtcd;
@@ -91,8 +92,18 @@ export const listRejoinFlags = (down: DownMember | undefined): readonly string[]
  * True if the members are known from the member list or the data directory. A configuration is not enough, because on
  * kubeadm's first master it names no other member.
  */
-export const isListComplete = ({ knownFrom }: ClusterEvidence): boolean =>
-  knownFrom.includes('cluster') || knownFrom.includes('data');
+export function isListComplete(evidence: ClusterEvidence): boolean {
+  const { knownFrom, members, installations = [] } = evidence;
+  const listed = members.flatMap(({ peerUrls }) => peerUrls);
+  // The list comes from the first local member, whose data may be lost.
+  const isConfirmed = ({ stored }: LocalInstallation): boolean => {
+    const known = findValue(stored)?.members ?? [];
+    return known.length === members.length && known.every(({ peerUrls }) => sharesUrl(peerUrls, listed));
+  };
+  return (
+    knownFrom.includes('cluster') || knownFrom.includes('data') || installations.slice(1).some(isConfirmed)
+  );
+}
 
 /** True when it is certain that the cluster has no other voting member. */
 export function isAlone(evidence: ClusterEvidence, { member }: DownMember): boolean {
@@ -138,7 +149,7 @@ export function describeData(evidence: ClusterEvidence, down: Pick<DownMember, '
   const stored = findValue(local?.stored);
   switch (down.data) {
     case 'intact':
-      return `this host has its data in ${directory}`;
+      return `${hasSeveralLocal(evidence) ? 'it' : 'this host'} has its data in ${directory}`;
     case 'ahead':
       return `${directory} on this host has revision ${formatNumber(stored?.revision ?? 0)}, so its data has diverged from the data of the cluster`;
     case 'unreadable':

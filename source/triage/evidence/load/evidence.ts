@@ -5,6 +5,8 @@ import type { ProbeResult } from '../../../host/probe-result.js';
 
 /** Measurements over a few seconds, which show why a cluster is slow. */
 export interface LoadEvidence extends HostLoadEvidence {
+  /** On a host with several members, the measurements of each, by the key of its installation. */
+  readonly installations?: readonly (HostLoadEvidence & { readonly key: string | undefined })[];
   /** Bytes per second that this program read and wrote. They are an upper bound of its own traffic with etcd. */
   readonly own: { readonly readBytes: number; readonly writtenBytes: number };
   /** The metrics, over this time, of the members whose status timed out or whose clients are busy. */

@@ -1,15 +1,17 @@
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
-import { findLocal, findMemberOnHost } from '../host/own-member.js';
+import { findLocalOf } from '../host/own-member.js';
 
 /**
  * Lists the members that may be too slow to return their status. This host's member may not even finish a handshake,
  * and then only its open port shows that it runs.
  */
 export function listUnresponsive(evidence: ClusterEvidence): readonly MemberEvidence[] {
-  const listening = findLocal(evidence)?.isListening === true ? findMemberOnHost(evidence) : undefined;
   return evidence.members.filter((member) => {
     const reason = member.status.known ? undefined : member.status.why.reason;
-    return reason === 'timeout' || (reason === 'unreachable' && member === listening);
+    return (
+      reason === 'timeout' ||
+      (reason === 'unreachable' && findLocalOf(evidence, member)?.isListening === true)
+    );
   });
 }
 

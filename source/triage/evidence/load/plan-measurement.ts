@@ -4,7 +4,7 @@
 
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import { findMeasuredMembers } from '../cluster/measured-members.js';
-import { findMemberOnHost, findOwnLog } from '../host/own-member.js';
+import { findMemberOnHost, findOwnLog, listLocalViews } from '../host/own-member.js';
 import { findBusyMembers } from './busy-members.js';
 import {
   diskWarningMs,
@@ -16,7 +16,7 @@ import {
 } from './disk-delay.js';
 import { listUnresponsive } from './failing-members.js';
 import { mayGrow } from './growth.js';
-import { findHostLoad, findShortage } from './shortage.js';
+import { findHostLoad, findOwnLoad, findShortage } from './shortage.js';
 
 export interface MeasurementPlan {
   /** For the progress line. */
@@ -34,13 +34,18 @@ const culpritWindowMs = 2_000;
 export const ioPressureMin = 0.2;
 
 /** Returns the longest measurement that the evidence of a first, short measurement calls for. */
-export function planMeasurement(evidence: ClusterEvidence): MeasurementPlan | undefined {
+export const planMeasurement = (evidence: ClusterEvidence): MeasurementPlan | undefined =>
+  listLocalViews(evidence)
+    .flatMap((view) => planForMember(view) ?? [])
+    .toSorted((one, other) => other.durationMs - one.durationMs)[0];
+
+function planForMember(evidence: ClusterEvidence): MeasurementPlan | undefined {
   const measured = findMeasuredMembers(evidence);
   const shortage = findShortage(evidence);
   const own = findMemberOnHost(evidence);
   const ownDisk = findDiskDelays(evidence).find(({ member, grade }) => member === own && grade !== 'past');
   const hasSlowRequests = (findOwnLog(evidence)?.slowRequests?.groups.length ?? 0) > 0;
-  const wasTooShort = evidence.load?.host?.known === true && findHostLoad(evidence) === undefined;
+  const wasTooShort = findOwnLoad(evidence)?.host?.known === true && findHostLoad(evidence) === undefined;
   const isDiskContended = (findHostLoad(evidence)?.pressure?.io ?? 0) >= ioPressureMin;
   const hasSlowWrite = measured.some(({ metrics }) =>
     diskWrites.some((write) => (metrics[write]?.recent?.p99Ms ?? 0) > diskWarningMs.backendCommit),
@@ -84,7 +89,10 @@ function isSlowNow({ metrics }: MemberEvidence): boolean {
 const slowProbeMs = 50;
 
 /** True if the cluster shows a sign of slowness. The inspector measures the load only then. */
-export function showsSlowness(evidence: ClusterEvidence): boolean {
+export const showsSlowness = (evidence: ClusterEvidence): boolean =>
+  listLocalViews(evidence).some(isViewSlow);
+
+function isViewSlow(evidence: ClusterEvidence): boolean {
   const own = findMemberOnHost(evidence);
   const slowProbes = evidence.history.samples
     .slice(-9)
@@ -94,6 +102,6 @@ export function showsSlowness(evidence: ClusterEvidence): boolean {
     listUnresponsive(evidence).length > 0 ||
     slowProbes.length >= 2 ||
     (later?.slowApplies ?? 0) > (earlier?.slowApplies ?? 0) ||
-    planMeasurement(evidence) !== undefined
+    planForMember(evidence) !== undefined
   );
 }

@@ -4,10 +4,10 @@
  */
 
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
-import { findMemberOnHost } from '../host/own-member.js';
+import { findLocal, findMemberOnHost } from '../host/own-member.js';
 import { busyCoresMin, findBusyMembers } from './busy-members.js';
 import { diskGuidanceMs, diskWarningMs, estimateFsyncMs } from './disk-delay.js';
-import type { HostLoad } from './evidence.js';
+import type { HostLoad, HostLoadEvidence } from './evidence.js';
 
 export interface Shortage {
   readonly member: MemberEvidence;
@@ -24,8 +24,16 @@ const secondsMin = 0.3;
 /** An fsync wakes a thread a few times. If it takes as long as this many waits for a CPU, the disk itself is slow. */
 const waitsPerFsync = 20;
 
+export function findOwnLoad(evidence: ClusterEvidence): HostLoadEvidence | undefined {
+  const { load } = evidence;
+  return load?.installations === undefined
+    ? load
+    : load.installations.find(({ key }) => key === findLocal(evidence)?.key);
+}
+
 /** Returns the resources of this host's member, if they were measured for long enough. */
-export function findHostLoad({ load }: ClusterEvidence): HostLoad | undefined {
+export function findHostLoad(evidence: ClusterEvidence): HostLoad | undefined {
+  const load = findOwnLoad(evidence);
   return load?.host?.known === true && load.host.value.seconds >= secondsMin ? load.host.value : undefined;
 }
 

@@ -7,7 +7,9 @@ import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import { findMembersInContact } from '../cluster/measured-members.js';
 import { isListedAsNew } from '../cluster/responding-members.js';
-import { findLocal, findMemberOnHost, findServingOnHost } from '../host/own-member.js';
+import { isMissingHere } from '../host/missing-member.js';
+import { findLocal, findLocalOf, findMemberOnHost, findServingOnHost } from '../host/own-member.js';
+
 import type { BlockingRule } from '../network/firewall.js';
 import { findPeerRow, findPeerTable, isUnconnected, mustCall } from './answers.js';
 import type { CertificateRefusal, DialError, HostSign, OwnRow, PeerRow, PeerTable } from './evidence.js';
@@ -41,7 +43,7 @@ export const listBrokenPaths = cacheLast((evidence: ClusterEvidence): readonly B
   const ownFault = table?.own && own && findOwnFault(evidence, table, table.own, own);
   const paths = evidence.members.flatMap((member) => {
     const row = member === own ? undefined : findPeerRow(evidence, member);
-    const fault = row && findFault(evidence, member, row);
+    const fault = row && !isStoppedHere(evidence, member, row) && findFault(evidence, member, row);
     return row && fault ? [{ member, url: row.url, fault }] : [];
   });
   const all = [
@@ -115,6 +117,12 @@ const isOnOtherHost = (url: string, loopbackUrl: string): boolean =>
 
 const lacksCalls = (evidence: ClusterEvidence, row: PeerRow): boolean =>
   row.isCalling === false && mustCall(evidence, findPeerTable(evidence)?.own, row);
+
+/** That this host is up says nothing about the path to a member that is stopped here. */
+const isStoppedHere = (evidence: ClusterEvidence, member: MemberEvidence, { answer }: PeerRow): boolean =>
+  answer.kind === 'refused' &&
+  !member.status.known &&
+  (findLocalOf(evidence, member)?.isListening === false || isMissingHere(evidence, member));
 
 function findFault(evidence: ClusterEvidence, member: MemberEvidence, row: PeerRow): PathFault | undefined {
   const own = findMemberOnHost(evidence);

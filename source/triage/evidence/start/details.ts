@@ -19,6 +19,7 @@ export type ServiceDetails =
   | { readonly kind: 'working-directory'; readonly unit: string; readonly isMissing: boolean }
   | { readonly kind: 'stopped-process'; readonly pid: number; readonly name: string }
   | { readonly kind: 'frozen-cgroups'; readonly cgroups: readonly FrozenCgroup[] }
+  | { readonly kind: 'paused-container' }
   | { readonly kind: 'kubelet-files'; readonly paths: readonly string[] }
   | { readonly kind: 'expired-kubelet'; readonly node: KubeadmNode | undefined };
 

@@ -6,6 +6,7 @@ import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evi
 import { isUnstarted, memberLabel } from '../../evidence/cluster/responding-members.js';
 import { formatValidity, validityTraits } from '../../evidence/configuration/validity.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { nameHostOf } from '../../evidence/host/shared-host.js';
 import {
   type DateProblem,
   describeTimeLeft,
@@ -74,7 +75,8 @@ function reportDates(
   const { group } = problem;
   // The title speaks of one certificate, however many members there are.
   const { state, severity, text } = judgeDates([group[0]], evidence.probedAtMs);
-  const names = group.map(({ member }) => memberLabel(member));
+  const members = group.map(({ member }) => member);
+  const names = members.map(memberLabel);
   const isOwn = group.every(({ member }) => member === findMemberOnHost(evidence));
   return {
     code: `served-certificate-${state}`,
@@ -85,6 +87,10 @@ function reportDates(
     why: 'clients that verify the certificate, such as Kubernetes, cannot connect outside its validity period',
     evidence: `the served certificate is valid from ${formatValidity(group[0], evidence.probedAtMs)}, by this machine’s clock`,
     ...((isOwn && suggestKubeadmRenewal(evidence, problem, 'the certificate')) ||
-      suggestRenewal(commandsOf(evidence).renewal, 1, 'on its host, one member at a time: ')),
+      suggestRenewal(
+        commandsOf(evidence, members).renewal,
+        1,
+        `on ${nameHostOf(evidence, members, 'its host')}, one member at a time: `,
+      )),
   };
 }

@@ -13,9 +13,15 @@ import {
 } from '../../evidence/cluster/data-groups.js';
 import { nameSnapshot } from '../../evidence/cluster/default-arguments.js';
 import type { ClusterEvidence, DataCheck, HashedMember } from '../../evidence/cluster/evidence.js';
+import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { labelOf } from '../../evidence/cluster/responding-members.js';
+import { chooseDataSide, listDataSides } from '../../evidence/data-directories/local-data.js';
+import { listLocalViews } from '../../evidence/host/own-member.js';
+import { nameLocal, nameLocals } from '../../evidence/host/shared-host.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { describeLocalState, hasRivalData } from '../start/local-starts.js';
+import { suggestRecover } from '../steps/advised-commands.js';
 
 export const dataRule = defineRule('data', 'storage', ['data-differs'], judgeData, {
   all: ['independent', 'blames-no-file'],
@@ -30,7 +36,23 @@ export function judgeData(evidence: ClusterEvidence): readonly Verdict<'data-dif
   if (revisionConflict.length > 0) {
     return [reportDifference(evidence, 'although they applied the same log')];
   }
+  if (!hasQuorum(evidence) && hasRivalData(evidence)) {
+    return [reportLocalDifference(evidence)];
+  }
   return dataCheck === undefined ? [] : [judgeCheck(evidence, dataCheck)];
+}
+
+function reportLocalDifference(evidence: ClusterEvidence): Verdict<'data-differs'> {
+  const kept = chooseDataSide(listDataSides(evidence))?.views;
+  const keeper = kept && `, and ${nameLocals(kept)} ${kept.length === 1 ? 'has' : 'have'} the data to keep`;
+  return {
+    severity: 'critical',
+    code: 'data-differs',
+    title: `members hold different data${keeper ?? ''}`,
+    why: 'the members that form the next quorum overwrite the data of the others. The majority is not automatically right',
+    evidence: listLocalViews(evidence).map((view) => `${nameLocal(view)}: ${describeLocalState(view)}`),
+    ...suggestRecover('start no member, and choose which data to keep: the recover command shows the steps'),
+  };
 }
 
 function judgeCheck(evidence: ClusterEvidence, check: DataCheck): Verdict<'data-differs'> {

@@ -67,7 +67,7 @@ function reportFailedRead(
     next: [
       `check that the other members can connect to the peer port of ${name}`,
       'check its disk',
-      message`read its log: ${commandsOf(evidence).log}`,
+      message`read its log: ${commandsOf(evidence, [member]).log}`,
     ],
   };
 }

@@ -24,13 +24,16 @@ import {
 } from '../../evidence/cluster/responding-members.js';
 import { findSilentEndpoints } from '../../evidence/cluster/silent-endpoints.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
-import { findHostEtcd, findLocal, listLocalViews } from '../../evidence/host/own-member.js';
+import { isMissingHere } from '../../evidence/host/missing-member.js';
+import { findHostEtcd, findLocal, hasSeveralLocal, listLocalViews } from '../../evidence/host/own-member.js';
+import { isLocalDown, nameHostOf } from '../../evidence/host/shared-host.js';
 import { describeAbsence, isAnswering } from '../../evidence/peers/answers.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
 import { joinSteps } from '../../result/finding.js';
 import { explainMissedListener } from '../host/missed-listener.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from '../start/down-member.js';
+import { describeLocalDown } from '../start/local-starts.js';
 import { reopenTunnel } from '../steps/advised-commands.js';
 import { commandsOf, describeFirstChecks } from '../steps/member-commands.js';
 import { clusterCodes, judgeClusters } from './other-clusters.js';
@@ -126,9 +129,13 @@ function reportNoResponses(evidence: ClusterEvidence): readonly ResponseVerdict[
   if (down !== undefined && down.causes.length > 0 && members.every((member) => member === own)) {
     return judgeUnknownMembers(evidence);
   }
-  const check = message`on ${own === undefined ? 'a member’s host' : 'the other hosts'}, ${describeFirstChecks(evidence)}; then check the network to ${own === undefined ? 'it' : 'them'}`;
   const parked = down?.etcd.parkedManifest;
-  const others = members.filter((member) => member !== own);
+  const others = members.filter((member) => member !== own && !isLocalDown(evidence, member));
+  const [hosts, them] = own === undefined ? ['a member’s host', 'it'] : ['the other hosts', 'them'];
+  const network = others.some((member) => isMissingHere(evidence, member))
+    ? ''
+    : `; then check the network to ${them}`;
+  const check = message`on ${nameHostOf(evidence, others, hosts)}, ${describeFirstChecks(evidence, others)}${network}`;
   const running = others.filter((member) => isAnswering(evidence, member));
   const silence =
     running.length === 0
@@ -145,7 +152,9 @@ function reportNoResponses(evidence: ClusterEvidence): readonly ResponseVerdict[
     why: 'nothing can be read or written from here',
     evidence: [
       ...(members.length === 0 ? ['no member is known'] : describeFailures(members)),
-      ...describeEnding(down && findLocal(evidence)?.start?.lastRun),
+      ...(hasSeveralLocal(evidence)
+        ? describeLocalDown(evidence)
+        : describeEnding(down && findLocal(evidence)?.start?.lastRun)),
     ],
     ...(findHostEtcd(evidence) === undefined
       ? adviseFromOutside(evidence, check)
@@ -207,7 +216,8 @@ function judgeMemberErrors(evidence: ClusterEvidence): readonly Verdict<'member-
     return [reportOk('no errors in status')];
   }
   return [...byError].map(([error, group]) => {
-    const names = namesOf(group.map(({ member }) => member));
+    const members = group.map(({ member }) => member);
+    const names = namesOf(members);
     return {
       severity: 'warning',
       code: 'member-reports-error',
@@ -215,7 +225,7 @@ function judgeMemberErrors(evidence: ClusterEvidence): readonly Verdict<'member-
       title: `${names} ${group.length === 1 ? 'reports' : 'report'}: ${safeText(error)}`,
       why: 'the member itself reports a problem',
       evidence: 'errors in its status',
-      next: message`read the log on its host: ${commandsOf(evidence).log}`,
+      next: message`read the log on ${nameHostOf(evidence, members, 'its host')}: ${commandsOf(evidence, members).log}`,
     };
   });
 }
@@ -236,7 +246,7 @@ export const endpointsRule = defineRule('endpoints', 'members', endpointCodes, j
 export function judgeEndpoints(evidence: ClusterEvidence): readonly EndpointVerdict[] {
   const clusters = judgeClusters(evidence);
   const unlisted = evidence.strangers.map((member) => reportUnlistedMember(member, evidence.clusterId));
-  const ownUrls = findDownMember(evidence)?.etcd.clientUrls ?? [];
+  const ownUrls = listLocalViews(evidence).flatMap((view) => findDownMember(view)?.etcd.clientUrls ?? []);
   const dead = evidence.deadEndpoints
     .filter(({ endpoint }) => !ownUrls.includes(endpoint))
     .map((each) => ({ ...judgeDeadEndpoint(each), ...explainMissedListener(evidence, [each.endpoint]) }));
@@ -322,7 +332,7 @@ function judgeAdvertised(evidence: ClusterEvidence): readonly EndpointVerdict[] 
       title: `${formatList(names)} ${isOne ? 'advertises' : 'advertise'} ${formatList(urls)}, which points each client to its own host`,
       why: 'clients that use the member list, such as etcdscope, cannot reach members on other hosts',
       evidence: 'client URLs in the member list',
-      next: message`set ${setting('advertise-client-urls')} to the address of the member’s own host and restart it, one member at a time: ${commandsOf(evidence).restart}. Until then, name every member with --endpoints`,
+      next: message`set ${setting('advertise-client-urls')} to the address of the member’s own host and restart it, one member at a time: ${commandsOf(evidence, wrong).restart}. Until then, name every member with --endpoints`,
     },
   ];
 }

@@ -4,7 +4,7 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findMeasuredMembers } from '../../evidence/cluster/measured-members.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { chainFacts } from '../../evidence/facts.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findLocalOf } from '../../evidence/host/own-member.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
 export const metricsRule = defineRule('metrics', 'processes', [], judgeMetrics);
@@ -18,7 +18,7 @@ function judgeMetrics(evidence: ClusterEvidence): readonly Verdict<never>[] {
     return findMeasuredMembers(evidence).length === 0 ? [] : [reportOk('metrics read')];
   }
   const names = refused.map(memberLabel);
-  const remote = refused.filter((member) => member !== findMemberOnHost(evidence)).map(memberLabel);
+  const remote = refused.filter((member) => findLocalOf(evidence, member) === undefined).map(memberLabel);
   const reasons = new Set(refused.map(({ metrics }) => findFailure(metrics) ?? ''));
   return [
     {

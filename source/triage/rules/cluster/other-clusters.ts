@@ -12,7 +12,7 @@ import {
   namesOf,
   newestRevision,
 } from '../../evidence/cluster/responding-members.js';
-import { findHostEtcd, findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findHostEtcd, findMemberOnHost, hasSeveralLocal } from '../../evidence/host/own-member.js';
 import { type Advice, wholeCluster } from '../../result/finding.js';
 import type { Verdict } from '../rule.js';
 import { describeReplacement, replacementCommand, suggestRecover } from '../steps/advised-commands.js';
@@ -190,7 +190,11 @@ function suggestReplacement(evidence: ClusterEvidence, member: MemberEvidence | 
       next: 'first start the members of this cluster that are down. Do not remove a member until writes work again',
     };
   }
-  if (member === findMemberOnHost(evidence) && !member.status.known && evidence.host?.isSource === true) {
+  if (
+    member === findMemberOnHost(evidence) &&
+    !member.status.known &&
+    (evidence.host?.isSource === true || hasSeveralLocal(evidence))
+  ) {
     if (distributionOf(findHostEtcd(evidence)?.installation).isManaged) {
       return {
         next: describeReplacement('this host'),

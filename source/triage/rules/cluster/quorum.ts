@@ -26,11 +26,13 @@ import {
 } from '../../evidence/cluster/responding-members.js';
 import { findDownMember, nameOf } from '../../evidence/host/down-member.js';
 import { findHostEtcd, isManagedCluster } from '../../evidence/host/own-member.js';
+import { isLocalDown, nameHostOf } from '../../evidence/host/shared-host.js';
 import { learnerProgress } from '../../evidence/membership/learner-progress.js';
 import { describeAbsence, isAnswering } from '../../evidence/peers/answers.js';
 import type { Advice } from '../../result/finding.js';
 import { defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { suggestWithoutQuorum } from '../start/down-member.js';
+import { describeLocalDown } from '../start/local-starts.js';
 import { promotionCommand } from '../steps/advised-commands.js';
 import { commandsOf, describeFirstChecks } from '../steps/member-commands.js';
 import { examineRunning } from './silent-members.js';
@@ -101,11 +103,14 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin): Verdict<C
   );
   const refusing = isLoginImpossible(evidence) ? margin.unprobed : 0;
   const isLost = margin.spare + Math.max(refusing, countUnseenVoters(evidence)) < 0 && silent.length > 0;
-  const { log } = commandsOf(evidence);
+  const { log } = commandsOf(evidence, evidence.members);
   const { member: own, past } = findDownMember(evidence) ?? {};
-  const stopped = silent.filter((member) => !isAnswering(evidence, member));
-  const others = stopped.filter((member) => member !== own && !isUnstarted(member)).map(memberLabel);
-  const running = silent.filter((member) => member !== own && !stopped.includes(member));
+  // `suggestWithoutQuorum` has the steps for the members that share this host.
+  const remote = silent.filter((member) => !isLocalDown(evidence, member));
+  const stopped = remote.filter((member) => !isAnswering(evidence, member));
+  const startable = stopped.filter((member) => member !== own && !isUnstarted(member));
+  const others = startable.map(memberLabel);
+  const running = remote.filter((member) => member !== own && !stopped.includes(member));
   const added = stopped
     .filter((member) => isUnstarted(member) && (member !== own || past === undefined))
     .map(
@@ -119,7 +124,7 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin): Verdict<C
   const doubt = isOneSided
     ? `first run triage on the host of ${formatList(others)}, because they may have a quorum without the member that responds. If they are down, `
     : '';
-  const start = message`${doubt}start ${formatList(others)}${others.length === 1 ? '' : ', one after the other'}, but only with the existing data. On the host, ${describeFirstChecks(evidence)}. Do not remove a member while the quorum is lost`;
+  const start = message`${doubt}start ${formatList(others)}${others.length === 1 ? '' : ', one after the other'}, but only with the existing data. On ${nameHostOf(evidence, startable, 'the host')}, ${describeFirstChecks(evidence, startable)}. Do not remove a member while the quorum is lost`;
   return {
     severity: 'critical',
     code: isLost ? 'quorum-lost' : 'linearizable-reads-fail',
@@ -130,7 +135,11 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin): Verdict<C
     evidence:
       evidence.isProxied === true
         ? failure
-        : [describeResponding({ ...margin, responding: margin.responding + refusing }), failure],
+        : [
+            describeResponding({ ...margin, responding: margin.responding + refusing }),
+            failure,
+            ...describeLocalDown(evidence),
+          ],
     ...(isLost
       ? suggestWithoutQuorum(
           evidence,
@@ -144,7 +153,7 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin): Verdict<C
           ),
         )
       : {
-          next: message`find out why the members do not agree on a leader. Read the log on their hosts: ${log}`,
+          next: message`find out why the members do not agree on a leader. Read the log on ${nameHostOf(evidence, evidence.members, 'their hosts')}: ${log}`,
         }),
   };
 }

@@ -32,6 +32,7 @@ import {
 } from '../../evidence/cluster/responding-members.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findHostEtcd } from '../../evidence/host/own-member.js';
+import { belongsHere, nameHostOf } from '../../evidence/host/shared-host.js';
 import { describeAbsence, findPeerRow, isAnswering } from '../../evidence/peers/answers.js';
 import { listBrokenPaths } from '../../evidence/peers/broken-paths.js';
 import { type Advice, joinSteps } from '../../result/finding.js';
@@ -127,14 +128,14 @@ export const examineRunning = (members: readonly MemberEvidence[]): Text =>
   message`etcd runs on the ${members.length === 1 ? 'host' : 'hosts'} of ${namesOf(members)}. To see why it serves no client, run there: ${onOtherHost('triage')}`;
 
 function judgeDownVoters(evidence: ClusterEvidence, down: Group<MemberEvidence>): Verdict<Code> {
-  const host = down.length === 1 ? 'its host' : 'their hosts';
+  const host = nameHostOf(evidence, down, down.length === 1 ? 'its host' : 'their hosts');
   const isLast = measureMargin(evidence).spare === 0;
   const replacement = suggestReplacement(evidence, down);
   const isSilent = down.every((member) => findPeerRow(evidence, member)?.answer.kind === 'silent');
   const ifRunning = message`if etcd runs there, look for a firewall: ${onOtherHost('triage')} on that host names its rule`;
   const check = down.every(isUnpublished)
     ? message`run ${onOtherHost('triage')}, which shows why it has not started`
-    : describeFirstChecks(evidence);
+    : describeFirstChecks(evidence, down);
   return {
     severity: 'warning',
     code: 'member-down',
@@ -153,8 +154,9 @@ function judgeDownVoters(evidence: ClusterEvidence, down: Group<MemberEvidence>)
 
 /** Recommends no replacement, because the members may be healthy. */
 function reportUnreachable(evidence: ClusterEvidence, hidden: Group<MemberEvidence>): Verdict<Code> {
-  const [object, host] = hidden.length === 1 ? ['it', 'its host'] : ['them', 'their hosts'];
-  const { status, log } = commandsOf(evidence);
+  const [object, hosts] = hidden.length === 1 ? ['it', 'its host'] : ['them', 'their hosts'];
+  const host = nameHostOf(evidence, hidden, hosts);
+  const { status, log } = commandsOf(evidence, hidden);
   const isOnMember = findHostEtcd(evidence) !== undefined;
   const contacts = hidden.map(({ id }) => findMembersInContact(evidence, id));
   const names = [...new Set(contacts.flat())];
@@ -196,9 +198,12 @@ function suggestReplacement(evidence: ClusterEvidence, [first]: readonly MemberE
   }
   // With an even number of voters, the replacement was probably added already.
   const isReplaced = findVoters(evidence).length % 2 === 0;
-  const step = isReplaced ? 'remove the member: the others are enough' : describeReplacement('the new host');
+  const isHere = belongsHere(evidence, first);
+  const step = isReplaced
+    ? 'remove the member: the others are enough'
+    : describeReplacement(isHere ? 'this host' : 'the new host');
   return {
-    next: `If the host or the disk of ${memberLabel(first)} is gone permanently, ${step}`,
+    next: `If the ${isHere ? 'data' : 'host or the disk'} of ${memberLabel(first)} is gone permanently, ${step}`,
     commands:
       first.id === undefined ? [] : [isReplaced ? removalCommand(first.id) : replacementCommand(first)],
   };
@@ -255,7 +260,7 @@ function judgeDownLearners(evidence: ClusterEvidence, down: Group<MemberEvidence
     title: `${down.length === 1 ? 'learner' : 'learners'} ${describeAbsence(evidence, down)}`,
     why: 'it cannot catch up, and etcd accepts no other learner while this learner is a member',
     evidence: describeFailures(down),
-    next: message`on its host, ${describeFirstChecks(evidence)}. If the learner is not needed any more, remove it`,
+    next: message`on ${nameHostOf(evidence, down, 'its host')}, ${describeFirstChecks(evidence, down)}. If the learner is not needed any more, remove it`,
     commands: first.id === undefined ? [] : [removalCommand(first.id)],
     ...(isAnswering(evidence, first) && { next: examineRunning(down), commands: [] }),
   };
@@ -275,7 +280,7 @@ function judgeUnprobed(evidence: ClusterEvidence, members: Group<MemberEvidence>
   if (members.every((member) => isUnpublished(member) && !isRunning(member))) {
     const next = members.every((member) => isAnswering(evidence, member))
       ? examineRunning(members)
-      : message`on ${members.length === 1 ? 'its host' : 'their hosts'}, ${describeFirstChecks(evidence)}`;
+      : message`on ${nameHostOf(evidence, members, members.length === 1 ? 'its host' : 'their hosts')}, ${describeFirstChecks(evidence, members)}`;
     return {
       ...reportUnknown(`${names}: status`, describeFailures(members), next, names),
       traits: ['about-absent-member'],

@@ -39,7 +39,7 @@ function judgeQuota(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   if (hasNoSpaceAlarm(all)) {
     return [];
   }
-  const commands = commandsOf(evidence);
+  const commands = commandsOf(evidence, evidence.members);
   const filling = all.flatMap((responding) => {
     const use = measureQuotaUse(responding);
     return use === undefined || use.ratio < quotaWarning
@@ -50,7 +50,13 @@ function judgeQuota(evidence: ClusterEvidence): readonly Verdict<Code>[] {
     .filter(
       (responding) => measureQuotaUse(responding) === undefined && responding.status.quota.kind !== 'none',
     )
-    .map((responding) => reportUnknownQuota(responding, memberLabel(responding.member), commands));
+    .map((responding) =>
+      reportUnknownQuota(
+        responding,
+        memberLabel(responding.member),
+        commandsOf(evidence, [responding.member]),
+      ),
+    );
   const soonest = findSoonestFull(evidence, all);
   const isSoon = soonest !== undefined && soonest.growth.leftMs < soonMs;
   const problems = [

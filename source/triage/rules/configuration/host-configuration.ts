@@ -16,10 +16,12 @@ import {
   findLocal,
   findMemberOnHost,
   findServingOnHost,
+  hasSeveralLocal,
   isManagedCluster,
   listAbsentMembers,
   listListenedUrls,
 } from '../../evidence/host/own-member.js';
+import { nameOwn } from '../../evidence/host/shared-host.js';
 import { findSplitBrain } from '../../evidence/split-brain/sides.js';
 import type { Advice } from '../../result/finding.js';
 import { wholeCluster } from '../../result/finding.js';
@@ -116,7 +118,9 @@ function judgeAbsentMembers(evidence: ClusterEvidence): Verdict<Code> | undefine
         title: `${absence} restore`,
         why: 'the cluster survives fewer failures than before, and clients that use only a removed member get no response',
         evidence: `the restore on this host has removed ${formatList(names)}`,
-        next: `on the ${hosts} of ${formatList(names)}, one host at a time: join this cluster`,
+        next: hasSeveralLocal(evidence)
+          ? `have ${formatList(names)} join this cluster`
+          : `on the ${hosts} of ${formatList(names)}, one host at a time: join this cluster`,
         commands: [onOtherHost('repair', '--join', peerUrl)],
       }
     : {
@@ -181,7 +185,7 @@ function judgeForcedCluster(evidence: ClusterEvidence): Verdict<Code> | undefine
     code: 'force-new-cluster-set',
     severity: isAlone ? 'warning' : 'critical',
     subject: member === undefined ? wholeCluster : memberLabel(member),
-    title: 'force-new-cluster is set for the etcd of this host',
+    title: `force-new-cluster is set for ${nameOwn(evidence, 'the etcd of this host')}`,
     why: `each start with this flag removes all other members from this member’s cluster${isAlone ? ', including members that are added later' : ': they stop, or continue as a second cluster'}`,
     evidence: `it is set in ${files}`,
     next:

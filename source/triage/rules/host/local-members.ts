@@ -1,13 +1,20 @@
 /** Joins the judgements of a host with several members. The rules run once for each, and know only "this host's member". */
 
+import { describeRunner } from '../../../etcd/distributions/runner-name.js';
+import { mapCommands } from '../../../messages/message.js';
+import type { TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { nameOf } from '../../evidence/host/down-member.js';
-import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
+import { hasQuorum } from '../../evidence/cluster/quorum.js';
+import { formatFacts, listFacts } from '../../evidence/facts.js';
+import { findLocal, listLocalViews } from '../../evidence/host/own-member.js';
+import { nameLocal } from '../../evidence/host/shared-host.js';
 import type { Link } from '../../result/chain.js';
 import { type Finding, isAbout, wholeCluster } from '../../result/finding.js';
 import type { RuleId } from '../../result/rule-id.js';
-import { sortWorstFirst } from '../../result/severity.js';
+import { isProblem, sortWorstFirst } from '../../result/severity.js';
+import { mapAdvice } from '../advice.js';
+import { listStartable } from '../start/local-starts.js';
+import { selectMember } from '../steps/select-member.js';
 
 /** The rules that judge one installation, whatever the subject of a finding is. */
 const localRules: readonly RuleId[] = [
@@ -26,38 +33,64 @@ export const isLocalRule = (rule: RuleId): boolean => localRules.includes(rule);
 
 /**
  * Keeps the findings of a local rule for each installation. For any other rule and subject, one view decides: the view
- * of that member if it is local, and else the first view with the worst finding.
+ * of a member that the finding is about, and else the first view with the worst finding.
  */
 export function joinLocalFindings<Id extends RuleId>(
   judged: readonly { readonly view: ClusterEvidence; readonly findings: readonly Finding<Id>[] }[],
 ): readonly Finding<Id>[] {
-  const all = judged.flatMap(({ view, findings }) =>
-    findings.map((finding) => ({
-      view,
-      name: nameLocal(view),
-      finding: { installation: findLocal(view)?.key, ...finding },
-    })),
-  );
+  const all = judged
+    .toSorted((one, other) => Number(mayRestoreQuorum(other.view)) - Number(mayRestoreQuorum(one.view)))
+    .flatMap(({ view, findings }) =>
+      findings.map((finding) => ({ view, name: nameLocal(view), finding: addMember(finding, view) })),
+    );
   const groups = Map.groupBy(all, ({ finding }) => `${finding.rule} ${finding.subject}`);
   return [...groups.values()].flatMap((group) => {
     const [worst] = sortWorstFirst(group.map(({ finding }) => finding));
     if (worst !== undefined && isLocalRule(worst.rule)) {
       return group.map(({ finding, name }) => addName(finding, name));
     }
+    const severe = group.filter(({ finding }) => finding.severity === worst?.severity);
     const deciding =
       group.find(({ finding, name }) => finding.subject === name) ??
-      group.find(({ finding }) => finding === worst);
+      severe.find(({ finding, name }) => isAbout(finding, name)) ??
+      severe[0];
     return group.filter(({ view }) => view === deciding?.view).map(({ finding }) => finding);
   });
 }
 
-function nameLocal(view: ClusterEvidence): string | undefined {
-  const [member, etcd] = [findMemberOnHost(view), findLocal(view)?.etcd];
-  return member?.name ? memberLabel(member) : etcd && nameOf({ member, etcd });
+/** The remedy for a lost quorum begins with such a member. */
+const mayRestoreQuorum = (view: ClusterEvidence): boolean =>
+  !hasQuorum(view) && listStartable(view)[0]?.view.focus === view.focus;
+
+/** Names the container, unit or process of each local member that a problem is about, and selects the member in its commands. */
+function addMember<Id extends RuleId>(finding: Finding<Id>, view: ClusterEvidence): Finding<Id> {
+  const { key, etcd } = findLocal(view) ?? {};
+  if (etcd === undefined || !isProblem(finding.severity)) {
+    return { ...finding, installation: key };
+  }
+  const facts = formatFacts(finding.evidence);
+  const runners = listConcernedViews(finding, view).flatMap((each) => {
+    const member = findLocal(each)?.etcd;
+    const runner = member && describeRunner(member);
+    return runner === undefined || facts.includes(runner) ? [] : `${nameLocal(each)}: ${runner}`;
+  });
+  const select = (command: TypedCommand): TypedCommand => selectMember(command, etcd);
+  return {
+    ...mapAdvice(finding, (text) => mapCommands(text, select), select),
+    evidence: listFacts(runners, finding.evidence),
+    installation: key,
+  };
 }
 
-function addName<Id extends RuleId>(finding: Finding<Id>, name: string | undefined): Finding<Id> {
-  if (name === undefined || isAbout(finding, name)) {
+/** Lists the local members that a finding of this view is about. */
+export function listConcernedViews(finding: Finding, view: ClusterEvidence): readonly ClusterEvidence[] {
+  return isLocalRule(finding.rule)
+    ? [view]
+    : listLocalViews(view).filter((each) => isAbout(finding, nameLocal(each)));
+}
+
+function addName<Id extends RuleId>(finding: Finding<Id>, name: string): Finding<Id> {
+  if (isAbout(finding, name)) {
     return finding;
   }
   const subject = finding.subject === wholeCluster ? name : finding.subject;
@@ -65,6 +98,10 @@ function addName<Id extends RuleId>(finding: Finding<Id>, name: string | undefin
 }
 
 /** A link is proven only if it is proven for each installation. A broken link is labeled with the member that breaks it. */
-export const chooseLink = (links: readonly Link[]): Link =>
-  links.find(({ finding, label }) => finding !== undefined && isAbout(finding, label)) ??
-  links.reduce((chosen, link) => (chosen.state === 'proven' && link.state !== 'proven' ? link : chosen));
+export function chooseLink(links: readonly Link[]): Link {
+  const chosen =
+    links.find(({ finding, label }) => finding !== undefined && isAbout(finding, label)) ??
+    links.reduce((first, link) => (first.state === 'proven' && link.state !== 'proven' ? link : first));
+  const isOfAll = chosen.id === 'member' && chosen.state === 'proven' && links.length > 1;
+  return isOfAll ? { ...chosen, label: `${links.length} members` } : chosen;
+}

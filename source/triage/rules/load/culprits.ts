@@ -11,9 +11,9 @@ import type { Resource } from '../../../host/load/resources.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findLocalOf, findMemberOnHost, findViewOf } from '../../evidence/host/own-member.js';
 import type { ClientTraffic, LimitOrigin } from '../../evidence/load/evidence.js';
-import { findHostLoad } from '../../evidence/load/shortage.js';
+import { findHostLoad, findOwnLoad } from '../../evidence/load/shortage.js';
 import type { Advice } from '../../result/finding.js';
 
 export const formatCores = (cores: number): string => `${cores.toFixed(2)} cores`;
@@ -47,8 +47,8 @@ export function describeUnmeasuredHosts(
   evidence: ClusterEvidence,
   members: readonly MemberEvidence[],
 ): readonly string[] {
-  const [own, host] = [findMemberOnHost(evidence), evidence.load?.host];
-  const remote = members.filter((member) => member !== own).map(memberLabel);
+  const [own, host] = [findMemberOnHost(evidence), findOwnLoad(evidence)?.host];
+  const remote = members.filter((member) => findLocalOf(evidence, member) === undefined).map(memberLabel);
   return [
     ...(own !== undefined && members.includes(own) && host?.known === false
       ? [`CPU and memory of ${memberLabel(own)} were not measured: ${safeText(host.why.message)}`]
@@ -83,8 +83,9 @@ export function describeClients(
   heading: string,
   bytesOf: (client: ClientTraffic) => number,
 ): readonly string[] {
-  const clients = evidence.load?.clients;
-  if (member !== findMemberOnHost(evidence)) {
+  const view = findViewOf(evidence, member);
+  const clients = view && findOwnLoad(view)?.clients;
+  if (view === undefined) {
     return [`only the host of ${memberLabel(member)} knows the clients: run triage there`];
   }
   if (clients?.known !== true) {

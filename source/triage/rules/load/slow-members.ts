@@ -6,6 +6,7 @@ import {
   findRespondingMembers,
   memberLabel,
 } from '../../evidence/cluster/responding-members.js';
+import { nameHostOf } from '../../evidence/host/shared-host.js';
 import { measureMember } from '../../evidence/load/stalls.js';
 import { diskCheck } from '../cluster/lag.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
@@ -34,6 +35,8 @@ function judgeSlowMembers(evidence: ClusterEvidence): readonly Verdict<'slow-mem
     return [reportOk('no member slower than the others')];
   }
   const names = slow.map(({ name }) => name);
+  const members = evidence.members.filter((member) => names.includes(memberLabel(member)));
+  const host = nameHostOf(evidence, members, 'its host');
   const leader = findRespondingLeader(evidence);
   const isLeader = leader !== undefined && names.includes(memberLabel(leader.member));
   return [
@@ -49,7 +52,7 @@ function judgeSlowMembers(evidence: ClusterEvidence): readonly Verdict<'slow-mem
         ({ name, probes, slowMs }) =>
           `${name} took ${duration(Math.min(...slowMs))} to ${duration(Math.max(...slowMs))} in ${slowMs.length} of ${formatCount(probes, 'probe')}`,
       ),
-      next: `run triage as root on its host, where it measures CPU, memory and I/O. Or check with vmstat what keeps its host busy: I/O wait (column wa), CPU (column us) or swapping (column si)`,
+      next: `run triage as root on ${host}, where it measures CPU, memory and I/O. Or check with vmstat what keeps ${host} busy: I/O wait (column wa), CPU (column us) or swapping (column si)`,
       commands: [diskCheck],
     },
   ];

@@ -7,6 +7,7 @@ import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evi
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findMemberOnHost, findOwnLog } from '../../evidence/host/own-member.js';
+import { nameHostOf } from '../../evidence/host/shared-host.js';
 import type { Stall } from '../../evidence/load/stalls.js';
 import { adviseOnDefragmentations, defragmentationImpact } from '../logs/slow-requests.js';
 import { defineRule, type Verdict } from '../rule.js';
@@ -101,7 +102,7 @@ function judgeStall(
     severity: 'warning',
     why: 'the requests of its clients waited as long, or timed out',
     next: [
-      message`look for a defragmentation or slow writes in the log on its host: ${commandsOf(evidence).log}`,
+      message`look for a defragmentation or slow writes in the log on ${nameHostOf(evidence, [member], 'its host')}: ${commandsOf(evidence, [member]).log}`,
       message`check the CPU, the memory and the disk of that host: top, ${hostCommand('iostat', '-x', '1')}`,
     ],
   };

@@ -3,7 +3,9 @@ import { message } from '../../../messages/message.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers, memberLabel } from '../../evidence/cluster/responding-members.js';
+import { belongsHere } from '../../evidence/host/shared-host.js';
 import { buildSubject, defineRule, reportOk, type Verdict } from '../rule.js';
+import { commandsOf } from '../steps/member-commands.js';
 
 /** A member connects to the others within seconds of its start. */
 const startingMs = 30_000;
@@ -64,9 +66,11 @@ function judgePeerConnections(evidence: ClusterEvidence): readonly Verdict<'peer
       ),
     ),
   ];
-  const names = voters
-    .filter(({ id }) => cut.some(({ from, to }) => id === from || id === to))
-    .map(memberLabel);
+  const members = voters.filter(({ id }) => cut.some(({ from, to }) => id === from || id === to));
+  const names = members.map(memberLabel);
+  const check = members.every((member) => belongsHere(evidence, member))
+    ? message`check that they share a network, and read their logs: ${commandsOf(evidence, members).log}`
+    : message`run ${onOtherHost('triage')} on their hosts, which shows where the path fails`;
   return [
     {
       severity: 'warning',
@@ -75,7 +79,7 @@ function judgePeerConnections(evidence: ClusterEvidence): readonly Verdict<'peer
       title: `no connection between ${pairs.join(', and between ')}`,
       why: 'they still reach the leader. If the leader fails, they cannot elect a new leader together, and the cluster may stop',
       evidence: 'their metrics count no active peer connection (etcd_network_active_peers)',
-      next: message`run ${onOtherHost('triage')} on their hosts, which shows where the path fails. Otherwise check the peer port (usually 2380) in both directions: firewalls, routes, and the peer certificates`,
+      next: message`${check}. Otherwise check the peer port (usually 2380) in both directions: firewalls, routes, and the peer certificates`,
     },
   ];
 }

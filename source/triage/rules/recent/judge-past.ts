@@ -17,7 +17,6 @@ import {
   listStatuses,
   memberLabel,
 } from '../../evidence/cluster/responding-members.js';
-import { findLocal } from '../../evidence/host/own-member.js';
 import {
   firstTerm,
   isStart,
@@ -197,8 +196,11 @@ function listTimelineSources(timeline: Timeline | undefined, hour: Span): readon
 }
 
 function listMemberSources(evidence: ClusterEvidence, probed: Sightings, hour: Span): readonly PastSource[] {
+  const recordedMs = (evidence.installations ?? []).flatMap(
+    ({ runs }) => findValue(runs)?.runs[0]?.fromMs ?? [],
+  );
   const sources = [
-    { kind: 'supervisor', fromMs: findValue(findLocal(evidence)?.runs)?.runs[0]?.fromMs },
+    { kind: 'supervisor', fromMs: recordedMs.toSorted((one, other) => one - other)[0] },
     { kind: 'metrics', fromMs: probed.runs.find(({ hasStart }) => hasStart)?.fromMs },
     { kind: 'session', fromMs: evidence.history.sinceMs },
   ] as const;

@@ -6,10 +6,18 @@ import { toMemberBits } from '../../../keyspace/history/timeline/narrow-by-start
 import type { Timeline } from '../../../keyspace/history/timeline/timeline.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { listStatuses, memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findLocal, findMemberOnHost, listLocalViews } from '../../evidence/host/own-member.js';
 import { describeRecordedEnd, findContainerEnd, type LoggedLeader } from '../../evidence/logs/runs.js';
 import { findClockAheadMs } from './probed-sightings.js';
-import { keyOf, type SeenRun, type SeenTerm, type Sightings, type Silence } from './sightings.js';
+import {
+  joinSightings,
+  keyOf,
+  overlaps,
+  type SeenRun,
+  type SeenTerm,
+  type Sightings,
+  type Silence,
+} from './sightings.js';
 
 /** Keeps the leaders of the present cluster. A restore begins the terms again, and keeps the members' ids. */
 function dropEarlierClusters(leaders: readonly LoggedLeader[], newestTerm: number): readonly LoggedLeader[] {
@@ -21,10 +29,22 @@ function dropEarlierClusters(leaders: readonly LoggedLeader[], newestTerm: numbe
   return kept.some(({ term }) => term > newestTerm) ? [] : kept;
 }
 
+type RecordedSightings = Sightings & { readonly silences: readonly Silence[] };
+
+/** Joins the records of all local members. Several of them may have logged the same silence of a peer. */
+export const seeHostRecord = (evidence: ClusterEvidence): RecordedSightings =>
+  listLocalViews(evidence)
+    .map(seeMemberRecord)
+    .reduce((known, added) => ({
+      ...joinSightings(known, added),
+      silences: [
+        ...known.silences,
+        ...added.silences.filter((each) => !known.silences.some((other) => overlaps(each, other))),
+      ],
+    }));
+
 /** The log may also hold the runs of a member that this host had before. */
-export function seeHostRecord(
-  evidence: ClusterEvidence,
-): Sightings & { readonly silences: readonly Silence[] } {
+function seeMemberRecord(evidence: ClusterEvidence): RecordedSightings {
   const [record, member] = [findValue(findLocal(evidence)?.runs), findMemberOnHost(evidence)];
   if (record === undefined || member === undefined) {
     return { runs: [], terms: [], silences: [] };

@@ -110,13 +110,14 @@ export function joinSightings(known: Sightings, added: Sightings): Sightings {
 /** A peer notices a silence up to this much later than a probe. */
 const noticeMs = 5_000;
 
+export const overlaps = (one: Silence, other: Silence): boolean =>
+  one.member === other.member && one.fromMs <= other.toMs + noticeMs && other.fromMs <= one.toMs + noticeMs;
+
 /**
  * Joins the silences of the log to those of the probes, oldest first.
  * @param logged a silence that lasts has no end. It counts only if the probes find the member silent too
  */
 export function joinSilences(probed: readonly Silence[], logged: readonly Silence[]): readonly Silence[] {
-  const overlaps = (one: Silence, other: Silence): boolean =>
-    one.member === other.member && one.fromMs <= other.toMs + noticeMs && other.fromMs <= one.toMs + noticeMs;
   const extended = probed.map((silence) => {
     const earlier = logged.filter(
       (each) => overlaps(each, silence) && probed.find((other) => overlaps(each, other)) === silence,

@@ -1,7 +1,7 @@
 import { message } from '../../../messages/message.js';
 import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { isManagedCluster } from '../../evidence/host/own-member.js';
+import { hasSeveralLocal, isManagedCluster } from '../../evidence/host/own-member.js';
 import type { ClusterSide, Rival } from '../../evidence/split-brain/evidence.js';
 import {
   describeRunning,
@@ -36,8 +36,15 @@ export function judgeSplitBrain(evidence: ClusterEvidence): readonly Verdict<Cod
   );
   return own === undefined
     ? unreported.map(reportRivalOfData)
-    : unreported.map((rival) => judgeRival(own, rival, isManagedCluster(evidence)));
+    : unreported.map((rival) => ({
+        ...judgeRival(own, rival, isManagedCluster(evidence)),
+        ...(hasSeveralLocal(evidence) && chooseCluster),
+      }));
 }
+
+const chooseCluster = suggestRecover(
+  'choose which cluster continues before you start a member: the recover command shows the steps',
+);
 
 const reportRivalOfData = (rival: Rival): Verdict<Code> => ({
   severity: 'critical',
@@ -46,9 +53,7 @@ const reportRivalOfData = (rival: Rival): Verdict<Code> => ({
   title: `${describeRunning(rival)} in another cluster`,
   why: 'the data of this host does not belong to that cluster, so this host’s member can lead to a split brain',
   evidence: `the peer ports show enough running members for a quorum: ${describeSide(rival)}. Its keys were not read`,
-  ...suggestRecover(
-    'choose which cluster continues before you start a member: the recover command shows the steps',
-  ),
+  ...chooseCluster,
 });
 
 function reportChoice(split: SplitBrain): Verdict<Code> {

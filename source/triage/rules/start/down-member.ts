@@ -25,6 +25,7 @@ import {
   newestRevision,
   quorumSize,
 } from '../../evidence/cluster/responding-members.js';
+import { chooseDataSide, listDataSides } from '../../evidence/data-directories/local-data.js';
 import { weighOwnData } from '../../evidence/data-directories/own-data.js';
 import {
   type DownMember,
@@ -40,9 +41,12 @@ import {
   describeRepeatedError,
   findHostEtcd,
   findLocal,
+  hasSeveralLocal,
   isManagedCluster,
+  listLocalViews,
   listOwnPeerUrls,
 } from '../../evidence/host/own-member.js';
+import { nameLocal, nameLocals, nameOwn } from '../../evidence/host/shared-host.js';
 import { isAnswering } from '../../evidence/peers/answers.js';
 import { listBrokenVoterPaths } from '../../evidence/peers/broken-paths.js';
 import { isPending } from '../../evidence/start/cause.js';
@@ -65,6 +69,7 @@ import {
   listSafeStartCommands,
 } from '../steps/member-commands.js';
 import { adviseUpgradeOfCrashed } from '../steps/upgrade-crashed.js';
+import { describeLocalState, suggestLocalStarts } from './local-starts.js';
 
 const directoryOf = ({ etcd }: DownMember): string => safeText(etcd.dataDirectory ?? '');
 
@@ -95,6 +100,28 @@ export function judgeDownMember(
       ...describeRepeatedError(evidence),
     ].filter((part) => part !== undefined),
     ...(needsRejoin ? suggestRejoin(evidence, down) : suggestStart(evidence, down)),
+    ...(down.data === 'ahead' && hasSeveralLocal(evidence) && describeLostCluster(evidence)),
+  };
+}
+
+/** Undefined unless the local members that serve are known to have begun again without the data of this member. */
+function describeLostCluster(evidence: ClusterEvidence): Partial<Verdict<HostMemberCode>> | undefined {
+  const sides = listDataSides(evidence);
+  const own = sides.find(({ views }) => views.some(({ focus }) => focus === evidence.focus));
+  const others = sides.filter((side) => side !== own).flatMap(({ views }) => views);
+  if (others.length === 0) {
+    return undefined;
+  }
+  const [name, names] = [nameLocal(evidence), nameLocals(others)];
+  return {
+    severity: 'critical',
+    traits: ['about-other-data'],
+    title:
+      chooseDataSide(sides) === own
+        ? `${name} has the data: ${names} began again as an empty cluster`
+        : `${name} has other data than ${names}`,
+    why: `clients read and write a cluster that lacks the data of ${name}. A start of ${name} next to it can destroy that data`,
+    evidence: listLocalViews(evidence).map((view) => `${nameLocal(view)}: ${describeLocalState(view)}`),
   };
 }
 
@@ -112,7 +139,7 @@ export function describeImpact(
       : []),
     member?.isLearner === false
       ? 'until this member is back, do not restart, defragment or upgrade another member'
-      : 'clients that use only this host cannot reach the cluster',
+      : `clients that use only ${nameOwn(evidence, 'this host')} cannot reach the cluster`,
   ].join('; ');
 }
 
@@ -130,10 +157,11 @@ type HostMemberCode = (typeof states)[keyof typeof states][0] | 'members-unknown
 export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advice {
   const stored = findValue(findLocal(evidence)?.stored);
   const [own, theirs] = [stored?.revision ?? 0, newestRevision(evidence)];
-  const revisions = `this host has revision ${formatNumber(own)} and the cluster only ${formatNumber(theirs)}`;
+  const here = nameOwn(evidence, 'this host');
+  const revisions = `${here} has revision ${formatNumber(own)} and the cluster only ${formatNumber(theirs)}`;
   if (down.data === 'ahead') {
     return suggestRecover(
-      `${revisions}. Leave ${nameOf(down)} stopped, and choose which data to keep: the recover command shows the steps for each choice`,
+      `${own > theirs ? revisions : `${here} has writes that the cluster lacks`}. Leave ${nameOf(down)} stopped, and choose which data to keep: the recover command shows the steps for each choice`,
     );
   }
   const doubt = describeWrongClusterRisk(evidence);
@@ -142,7 +170,7 @@ export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advi
     return suggestJoin(
       evidence,
       down,
-      `the cluster was rescued or restored from revision ${formatNumber(restored)}, and this host has later writes, up to ${formatNumber(own)}. To give them up, `,
+      `the cluster was rescued or restored from revision ${formatNumber(restored)}, and ${here} has later writes, up to ${formatNumber(own)}. To give them up, `,
       ['--accept-loss'],
     );
   }
@@ -151,18 +179,23 @@ export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advi
   const isRescued = doubt !== undefined && findRescuedRevision(stored?.clusterId) !== undefined;
   const caution =
     !isRescued && isFarBelow(theirs, own)
-      ? message`${revisions}, so first make sure that the cluster has the data that you want. To keep this host’s data, stop etcd on all hosts and run ${isManagedCluster(evidence) ? onExamined('recover') : onThisHost('rescue')} here. Otherwise `
+      ? message`${revisions}, so first make sure that the cluster has the data that you want. ${describeKeeping(evidence)}. Otherwise `
       : choice;
   if (down.past === 'added') {
     return suggestJoin(evidence, down, '', []);
   }
   if (isRemoved(down)) {
-    const retire = message`if ${nameOf(down)} was retired, disable etcd on this host: ${describeRetirement(down.etcd)}. Otherwise ${caution}`;
+    const retire = message`if ${nameOf(down)} was retired, disable ${nameOwn(evidence, 'etcd')} on this host: ${describeRetirement(down.etcd)}. Otherwise ${caution}`;
     return suggestJoin(evidence, down, retire, listRejoinFlags(down));
   }
   const lead = down.data === 'empty' ? `${describeEmpty(down)}. If the data is lost, ` : caution;
   return suggestJoin(evidence, down, lead, listRejoinFlags(down));
 }
+
+const describeKeeping = (evidence: ClusterEvidence): Text =>
+  hasSeveralLocal(evidence)
+    ? message`To keep the data of ${nameLocal(evidence)}, stop all members and run ${onThisHost('rescue')}`
+    : message`To keep this host’s data, stop etcd on all hosts and run ${isManagedCluster(evidence) ? onExamined('recover') : onThisHost('rescue')} here`;
 
 /** `rejoin` refuses where a distribution manages etcd. The member commands print that distribution's steps. */
 function suggestJoin(
@@ -249,6 +282,9 @@ export function describeStart(evidence: ClusterEvidence, down: DownMember): Text
       ? `start ${name} on this host: its manifest was moved to ${safeText(etcd.parkedManifest)}`
       : `make sure that you have the right manifest before you start ${name} on ${directoryOf(down)}, because ${doubt}`;
   }
+  if (etcd.container?.state === 'restarting') {
+    return message`the container of ${name} keeps restarting; ${check}. Then start ${name} again`;
+  }
   if (isRunning) {
     return message`the member ${name} runs on this host, but does not serve; ${check}. Unless it is starting or defragmenting, restart it${markRestart([name])}. If that does not help, stop it and run triage again, which then examines its files`;
   }
@@ -285,6 +321,9 @@ export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: Text)
   const crash = findNewerEntryCrash(evidence);
   if (crash !== undefined) {
     return { next: adviseUpgradeOfCrashed(crash) };
+  }
+  if (hasSeveralLocal(evidence)) {
+    return suggestLocalStarts(evidence, forOthers);
   }
   const found = findDownMember(evidence);
   if (found?.causes.some(isPending) === true) {

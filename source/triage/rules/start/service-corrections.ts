@@ -1,6 +1,7 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { replaceWithRepair } from '../../../etcd/distributions/steps/certificate-commands.js';
 import type { RemedyStep } from '../../../etcd/distributions/steps/remedy-step.js';
 import { addDropIn, enableUnit, reloadUnits } from '../../../etcd/distributions/supervisors/unit.js';
@@ -52,6 +53,8 @@ export function adviseOnDetails(
       ]);
     case 'frozen-cgroups':
       return resumeBy(details.cgroups.flatMap(planThaw));
+    case 'paused-container':
+      return { next: 'let the container continue', ...correctBy(supervisorOf(etcd).wake()) };
     case 'kubelet-files':
       return {
         next: addNote(adviseById(cause).next, `the kubelet reads ${safeText(formatList(details.paths))}`),

@@ -31,6 +31,7 @@ import {
   findServingOnHost,
   isManagedCluster,
 } from '../../evidence/host/own-member.js';
+import { nameOwn } from '../../evidence/host/shared-host.js';
 import { listBrokenPaths, listBrokenVoterPaths } from '../../evidence/peers/broken-paths.js';
 import {
   causeTraits,
@@ -300,7 +301,7 @@ function judgeShortLog(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
           why: `etcd treats its next ${formatCount(stored - logged, 'entry', 'entries')} as already applied, so these writes time out and are not stored on this member`,
           evidence: `its database has entry ${formatNumber(stored)}, and its WAL ends at entry ${formatNumber(logged)}`,
           ...joinAdvice(
-            buildStep('stop etcd on this host', ...listStopCommands(local?.etcd)),
+            buildStep(`stop ${nameOwn(evidence, 'etcd')} on this host`, ...listStopCommands(local?.etcd)),
             buildStep('run triage again, which shows how to repair the data', onExamined('triage')),
           ),
         },

@@ -14,50 +14,97 @@ import {
   setting,
   type Text,
 } from '../../../messages/message.js';
+import { renderPlain } from '../../../messages/render.js';
 import { hostCommand, repairCommand, type TypedCommand } from '../../../messages/typed-command.js';
-import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { namesOf } from '../../evidence/cluster/responding-members.js';
 import type { DownMember } from '../../evidence/host/down-member.js';
-import { findHostEtcd, findStatefulSet } from '../../evidence/host/own-member.js';
+import { isMissingHere } from '../../evidence/host/missing-member.js';
+import {
+  findHostEtcd,
+  findStatefulSet,
+  findViewOf,
+  hasSeveralLocal,
+} from '../../evidence/host/own-member.js';
+import { nameOwn } from '../../evidence/host/shared-host.js';
 import type { StartCause } from '../../evidence/start/cause.js';
 import { isSetToJoin } from '../../evidence/start/member-list.js';
 import { findAddition, hasTriedToStart } from '../../evidence/start/member-past.js';
 import { mayAdviseMove } from '../../evidence/start/start-doubt.js';
 
-/** Commands to type on the hosts of this cluster's members. */
-export const commandsOf = cacheLast(
-  (evidence: ClusterEvidence): Supervisor['commands'] & Pick<Distribution, 'renewal' | 'quota'> => {
-    const set = findStatefulSet(evidence);
-    if (set !== undefined) {
-      const { renewal, quota } = distributionOf(set);
-      const { commands } = supervisorOf({ installation: set });
-      return { ...commands, restart: message`${markRestart()}${commands.restart}`, renewal, quota };
-    }
-    const etcd = findHostEtcd(evidence);
-    const { commands, log: source } = supervisorOf(etcd);
-    const { renewal, quota } = distributionOf(etcd?.installation);
-    const { file, exceptions } = etcd?.settingPlace ?? {};
-    const hasQuotaInFile = file !== undefined && !exceptions?.includes('quota-backend-bytes');
-    return {
-      ...commands,
-      restart: message`${markRestart()}${commands.restart}`,
-      log: joinTexts(
-        listParts(commands.log).map((part) =>
-          isCommand(part) ? { ...part, log: { name: 'etcd', source } } : part,
-        ),
+type MemberCommands = Supervisor['commands'] & Pick<Distribution, 'renewal' | 'quota'>;
+
+/**
+ * Commands to type on the hosts of these members. A host with one member is taken as the model for the other hosts.
+ * @param members without them, the commands are for this host's member
+ */
+export function commandsOf(
+  evidence: ClusterEvidence,
+  members: readonly MemberEvidence[] = [],
+): MemberCommands {
+  if (!hasSeveralLocal(evidence) && !members.some((member) => isMissingHere(evidence, member))) {
+    return findOwnCommands(evidence);
+  }
+  const remote = { ...evidence, installations: [] };
+  const views = new Set(members.map((member) => findViewOf(evidence, member) ?? remote));
+  const [first = findOwnCommands(evidence), ...rest] = [...views].map(findOwnCommands);
+  const join = (field: keyof Supervisor['commands'] | 'quota'): Text => {
+    const byText = new Map([first, ...rest].map((each) => [renderPlain(each[field]), each[field]]));
+    return joinTexts([...byText.values()], '; ');
+  };
+  const isAlike = rest.every(({ renewal }) => renewal.command === first.renewal.command);
+  const renewal = isAlike ? first.renewal : { text: first.renewal.text };
+  return {
+    status: join('status'),
+    log: join('log'),
+    restart: join('restart'),
+    quota: join('quota'),
+    renewal,
+  };
+}
+
+const findOwnCommands = cacheLast((evidence: ClusterEvidence): MemberCommands => {
+  const set = findStatefulSet(evidence);
+  if (set !== undefined) {
+    const { renewal, quota } = distributionOf(set);
+    const { commands } = supervisorOf({ installation: set });
+    return { ...commands, restart: message`${markRestart()}${commands.restart}`, renewal, quota };
+  }
+  const etcd = findHostEtcd(evidence);
+  const { commands, log: source } = supervisorOf(etcd);
+  const { renewal, quota } = distributionOf(etcd?.installation);
+  const { file, exceptions } = etcd?.settingPlace ?? {};
+  const hasQuotaInFile = file !== undefined && !exceptions?.includes('quota-backend-bytes');
+  return {
+    ...commands,
+    restart: message`${markRestart()}${commands.restart}`,
+    log: joinTexts(
+      listParts(commands.log).map((part) =>
+        isCommand(part) ? { ...part, log: { name: nameOwn(evidence, 'etcd'), source } } : part,
       ),
-      renewal,
-      quota: mapProse(
-        hasQuotaInFile ? message`${setting('quota-backend-bytes')} in ${file}` : quota,
-        (prose) => safeText(prose),
-      ),
-    };
-  },
-);
+    ),
+    renewal,
+    quota: mapProse(hasQuotaInFile ? message`${setting('quota-backend-bytes')} in ${file}` : quota, (prose) =>
+      safeText(prose),
+    ),
+  };
+});
 
 /** Advises how to check the service and read the log on the host of a member that does not serve. */
-export function describeFirstChecks(evidence: ClusterEvidence): Text {
-  const { status, log } = commandsOf(evidence);
-  return message`check etcd: ${status}; read its log: ${log}`;
+export function describeFirstChecks(
+  evidence: ClusterEvidence,
+  members: readonly MemberEvidence[] = [],
+): Text {
+  const missing = members.filter((member) => isMissingHere(evidence, member));
+  const present = members.filter((member) => !missing.includes(member));
+  const { status, log } = commandsOf(evidence, present);
+  const check = message`check etcd: ${status}; read its log: ${log}`;
+  if (missing.length === 0) {
+    return check;
+  }
+  const isContainer = findHostEtcd(evidence)?.container !== undefined;
+  const search = `no ${isContainer ? 'container' : 'unit or process'} of ${namesOf(missing)} was found. ${isContainer ? 'Create' : 'Start'} ${missing.length === 1 ? 'it' : 'them'} as before, but only on the old data`;
+  return present.length === 0 ? search : message`${search}. For ${namesOf(present)}, ${check}`;
 }
 
 /** The commands that stop etcd, and move a misplaced WAL to where etcd looks for it. Empty for any other fault. */

@@ -2,6 +2,7 @@ import { markRestart, message, setting, type Text } from '../../../messages/mess
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
 import type { SmallerQuota } from '../../evidence/cluster/storage.js';
+import { belongsHere } from '../../evidence/host/shared-host.js';
 import { commandsOf } from './member-commands.js';
 
 /** `m1 has a smaller quota than m2 and m3` */
@@ -13,5 +14,9 @@ export function adviseEqualQuota(evidence: ClusterEvidence, { members, bytes }: 
     members.length === 1
       ? `the host of ${namesOf(members)}`
       : `the hosts of ${namesOf(members)}, one at a time`;
-  return message`on ${hosts}, set ${setting('quota-backend-bytes', String(bytes))}, and restart etcd${markRestart(members.map(memberLabel))}: ${commandsOf(evidence).restart}`;
+  const isHere = members.every((member) => belongsHere(evidence, member));
+  const place = isHere
+    ? `for ${namesOf(members)}${members.length === 1 ? '' : ', one at a time'}`
+    : `on ${hosts}`;
+  return message`${place}, set ${setting('quota-backend-bytes', String(bytes))}, and restart etcd${markRestart(members.map(memberLabel))}: ${commandsOf(evidence, members).restart}`;
 }

@@ -21,6 +21,7 @@ function createSide({ chance, pick, below }: SeededRandom): Side {
     clusterId: maybe(pick([5n, 6n, createRescuedClusterId(2 + below(2), below(2))])),
     revision: maybe(pick([1, 2, 3, 5_000])),
     writtenAtMs: maybe(below(3)),
+    createdAtMs: maybe(below(3)),
     mayHaveMore: chance(20),
     hadLeader: maybe(chance(50)),
     isServing: maybe(chance(50)),

@@ -2,7 +2,8 @@
 
 import { stat } from 'node:fs/promises';
 import { findLockHolder } from '../../../../../node-core/shared/file-lock.js';
-import { supervisorOf } from '../../../../etcd/distributions/registry.js';
+import { distributionOf, supervisorOf } from '../../../../etcd/distributions/registry.js';
+import { describeRunner } from '../../../../etcd/distributions/runner-name.js';
 import { tryRead } from '../../../../host/failed-reads.js';
 import { findProcesses } from '../../../../host/kernel-files.js';
 import { formatAddress, isSameSocket } from '../../../../host/network/flag-urls.js';
@@ -143,4 +144,15 @@ export async function checkFrozen(member: Member): Promise<Result | undefined> {
   const [etcd] = holder === undefined ? [] : await findProcesses('/proc', ['etcd'], [holder.pid]);
   const freeze = etcd && (await findFreeze('', etcd, 'the etcd process'));
   return holder && freeze && (await isMemberProcess(member, holder)) ? freeze : undefined;
+}
+
+/** The cgroup freezer holds a paused container, and only its runtime should thaw it. */
+export function checkPaused({ etcd }: Member): Result | undefined {
+  return etcd.container?.state === 'paused' && distributionOf(etcd.installation).isContainer
+    ? hostCause('cgroup-frozen', {
+        title: 'its container is paused',
+        evidence: describeRunner(etcd) ?? '',
+        details: { kind: 'paused-container' },
+      })
+    : undefined;
 }

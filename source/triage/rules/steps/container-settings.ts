@@ -1,0 +1,86 @@
+/** A container keeps the flags and variables with which it was created, so no restart applies a corrected setting. */
+
+import { formatList } from '../../../base/text/format-list.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { findComposeCommand } from '../../../etcd/distributions/compose-command.js';
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { listStartCommands } from '../../../etcd/distributions/printed-steps.js';
+import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
+import { nameRunner } from '../../../etcd/distributions/runner-name.js';
+import { isSetting, listParts, mapCommands } from '../../../messages/message.js';
+import { renderPlain } from '../../../messages/render.js';
+import type { TypedCommand } from '../../../messages/typed-command.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { findDownMember } from '../../evidence/host/down-member.js';
+import { findHostEtcd, hasSeveralLocal, listLocalViews } from '../../evidence/host/own-member.js';
+import { isOfCertificate } from '../../evidence/start/cause.js';
+import { type Finding, listSteps, wholeCluster } from '../../result/finding.js';
+import { addNote, mapAdvice } from '../advice.js';
+import { isLocalRule, listConcernedViews } from '../host/local-members.js';
+
+/** Says where the settings of the finding's containers are, and replaces their restart. */
+export function adviseNewContainers<T extends Finding>(finding: T, view: ClusterEvidence): T {
+  if (findHostEtcd(view)?.container === undefined && !hasSeveralLocal(view)) {
+    return finding;
+  }
+  const views =
+    finding.subject === wholeCluster && !isLocalRule(finding.rule)
+      ? listLocalViews(view)
+      : listConcernedViews(finding, view);
+  const containers = views.flatMap((each) => findHostEtcd(each) ?? []).filter(hasFixedSettings);
+  if (containers.length === 0 || !changesSetting(finding, view)) {
+    return finding;
+  }
+  const findRestarted = (command: TypedCommand): HostEtcd | undefined =>
+    containers.find((etcd) =>
+      [supervisorOf(etcd).commands.restart, ...listStartCommands(etcd, 'down')]
+        .map(renderPlain)
+        .includes(renderPlain(command)),
+    );
+  const replace = (command: TypedCommand): TypedCommand | undefined => {
+    const etcd = findRestarted(command);
+    return etcd === undefined ? command : findComposeCommand(etcd);
+  };
+  const { next, commands = [] } = mapAdvice(finding, (text) =>
+    mapCommands(text, (command) => replace(command) ?? 'create its container again'),
+  );
+  return {
+    ...finding,
+    next: addNote(next, describePlaces(containers)),
+    commands: commands.flatMap((command) => {
+      const replaced = replace(command);
+      return replaced === undefined ? [] : { ...command, ...replaced };
+    }),
+  };
+}
+
+/** etcd reads a mounted configuration file at each start, and a unit creates its container at each start. */
+const hasFixedSettings = ({ installation, settingPlace, container }: HostEtcd): boolean =>
+  distributionOf(installation).isContainer === true &&
+  settingPlace?.form !== 'key' &&
+  container?.unit === undefined;
+
+function changesSetting({ next, cause: id }: Finding, view: ClusterEvidence): boolean {
+  const cause = findDownMember(view)?.causes.find((each) => each.id === id);
+  return (
+    (cause?.concerns === 'configuration' && !isOfCertificate(cause) && cause.id !== 'peers-unreachable') ||
+    listSteps(next).flatMap(listParts).some(isSetting)
+  );
+}
+
+function describePlaces(containers: readonly HostEtcd[]): string {
+  const byFiles = Map.groupBy(
+    containers.flatMap(({ container }) => container?.compose ?? []),
+    ({ files, project }) => formatList(files) || `the Compose project ${project}`,
+  );
+  const places = [...byFiles].map(
+    ([files, all]) =>
+      `the ${all.length === 1 ? 'service' : 'services'} ${formatList(all.map(({ service }) => service))} of ${files}`,
+  );
+  const edit = places.length === 0 ? '' : `make the change in ${safeText(formatList(places))}. Then `;
+  const names = formatList(containers.flatMap((etcd) => nameRunner(etcd) ?? []));
+  const loss = containers.every(({ dataDirectory }) => dataDirectory !== undefined)
+    ? ''
+    : '. Data that is in no volume is lost then, so copy it out first';
+  return `${edit}${names} must be created again, with the same volumes${containers.length > 1 ? ' and one at a time' : ''}, because a restart keeps the old settings${loss}`;
+}
