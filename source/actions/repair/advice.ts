@@ -12,11 +12,12 @@ import { isOfOtherHosts, type RepairAdvice } from '../../triage/result/repair-ad
 import { hasTrait } from '../../triage/result/traits.js';
 import { deriveHostChecks } from '../plans/effects/derive-checks.js';
 import { failedChecks, listDoubts } from '../plans/plan.js';
-import { formatChoices, noChoices } from './choices.js';
+import { formatArguments, formatChoices, noChoices } from './choices.js';
 import { chooseRemedy, hasOtherRoot, prepareRepair } from './choose-remedy.js';
 import { explainGaps } from './gaps.js';
 import { type Journal, nameRepairDirectory, readJournal } from './journal.js';
 import { canDropJournal, type Judgement, judgeJournal, orderPlans } from './judge-journal.js';
+import { focusOn, listLocalEtcds, listSequelSteps } from './local-members.js';
 import { explainMissingInput } from './missing-input.js';
 import { type Remedy, type RemedyContext, type RepairContext, refuse } from './remedy.js';
 import { describeDiagnosedHost } from './repair-plan.js';
@@ -51,7 +52,10 @@ async function advise(context: RepairContext, nowMs: number): Promise<RepairAdvi
   if (unfinished === undefined || 'unreadableJournal' in unfinished) {
     return adviseRemedy(context, nowMs);
   }
-  const journal = unfinished.processId === undefined ? await readJournal(context.environment) : undefined;
+  const journal =
+    unfinished.processId === undefined
+      ? await readJournal(context.environment, listLocalEtcds(context.etcd))
+      : undefined;
   return journal && adviseOnJournal(journal, context, nowMs);
 }
 
@@ -78,7 +82,7 @@ async function adviseOnJournal(
   const mayRepeat = ofFlags.kind !== 'stale' && !ofFlags.losesLaterWrites;
   const advice = mayRepeat ? await advisePlan(ofFlags, finding, repeated, nowMs) : undefined;
   if (advice !== undefined && 'steps' in advice) {
-    return { ...advice, flags: formatChoices(journal.choices) };
+    return { ...advice, flags: formatArguments(journal.choices) };
   }
   // Without the flags, the journal is stale.
   const abandoned = { ...ofFlags, kind: 'stale', reason: explainAbandonment(ofFlags) } as const;
@@ -115,10 +119,14 @@ async function advisePlan(
       return { finding: unfinished, ...refuse('the unfinished repair needs no further step', text) };
     }
     if (kind === 'resumed') {
-      const rest = { title: `Continue the repair: ${journal.remedy.title}`, steps: remaining };
+      const rest = {
+        ...journal.remedy,
+        title: `Continue the repair: ${journal.remedy.title}`,
+        steps: remaining,
+      };
       const advice = await checkRemedy(rest, unfinished, { ...context, choices: journal.choices }, nowMs);
       if (advice !== undefined && 'steps' in advice) {
-        const left = formatCount(remaining.length, 'step');
+        const left = formatCount(advice.steps.length, 'step');
         return { ...advice, note: `The unfinished repair can continue, with ${left}` };
       }
       refusal ??= advice;
@@ -175,15 +183,21 @@ async function checkRemedy(
   context: RepairContext,
   nowMs: number,
 ): Promise<RepairAdvice | undefined> {
+  const steps = [...remedy.steps, ...listSequelSteps(remedy)];
   // Triage skips the check of kubeadm's configuration, because that check runs kubeadm.
-  const checked = remedy.steps.flatMap(listStepEffects).filter(({ kind }) => kind !== 'configures-kubeadm');
+  const checked = steps.flatMap(listStepEffects).filter(({ kind }) => kind !== 'configures-kubeadm');
   const signal = AbortSignal.timeout(timeoutMs);
   const check = (some: typeof checked) =>
-    deriveHostChecks({ ...describeDiagnosedHost(context), effects: some, signal, nowMs });
+    deriveHostChecks({
+      ...describeDiagnosedHost(focusOn(context, remedy.member)),
+      effects: some,
+      signal,
+      nowMs,
+    });
   const checks = await check(checked);
   if (failedChecks(checks).length === 0) {
     const doubts = [...listDoubts({ checks }).map(({ text }) => text), explainGaps(context) ?? []].flat();
-    return { finding, ...remedy, doubts };
+    return { finding, ...remedy, steps, doubts };
   }
   const missing = failedChecks(await check(checked.filter(({ kind }) => kind === 'runs-program')));
   return missing.length < failedChecks(checks).length

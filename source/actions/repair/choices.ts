@@ -1,3 +1,4 @@
+import { selectMember } from '../../etcd/distributions/printed-steps.js';
 import type { Choices } from './remedy.js';
 
 export const noChoices: Choices = { isNewCluster: false, backup: undefined, joinUrl: undefined };
@@ -19,6 +20,12 @@ export const formatChoices = ({
   ...(joinUrl === undefined ? [] : ['--join', joinUrl]),
   ...(allowsOtherCluster ? ['--allow-other-cluster'] : []),
   ...(change === undefined ? [] : [`--${change}`]),
+];
+
+/** The flags that repeat a run of `repair` with these choices. */
+export const formatArguments = (choices: Choices): readonly string[] => [
+  ...formatChoices(choices),
+  ...selectMember(choices),
 ];
 
 /** True if a flag asks to replace the data of this host's member. `--revert` and `--finish-change` do not count. */

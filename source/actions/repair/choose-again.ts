@@ -9,10 +9,9 @@ import type { Finding } from '../../triage/result/finding.js';
 import { rankLink } from '../../triage/result/links.js';
 import { type NoPlan, refusePlan } from '../plans/plan.js';
 import { hasChoice } from './choices.js';
-import type { ChosenRemedy } from './choose-remedy.js';
 import type { Journal } from './journal.js';
 import { isLastingCause } from './remedies/data-steps.js';
-import type { Remedy, RemedyContext, RemedyStep } from './remedy.js';
+import type { ChosenRemedy, Remedy, RemedyContext, RemedyStep } from './remedy.js';
 import { createsCluster } from './resume.js';
 
 /** A cluster that serves again has writes that the operator has not agreed to lose, even if the steps are the same. */

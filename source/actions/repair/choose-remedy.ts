@@ -1,25 +1,31 @@
+import { selectMember } from '../../etcd/distributions/printed-steps.js';
 import { distributionOf, supervisorOf } from '../../etcd/distributions/registry.js';
 import { findValue } from '../../host/probe-result.js';
+import { nameExaminedCommand, type TypedCommand } from '../../messages/typed-command.js';
 import { needsStop, offersRevert } from '../../triage/advise.js';
 import { isDefragmenting } from '../../triage/evidence/cluster/defragmentation.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { findHostEtcd, findLocal, listLocalViews } from '../../triage/evidence/host/own-member.js';
+import { findHostEtcd, findLocal, hasSeveralLocal } from '../../triage/evidence/host/own-member.js';
 import { findKubernetes } from '../../triage/evidence/observations.js';
 import type { Examined } from '../../triage/result/diagnosis.js';
 import type { Finding } from '../../triage/result/finding.js';
 import { linkIds } from '../../triage/result/links.js';
 import { isProblem, sortWorstFirst } from '../../triage/result/severity.js';
 import { formatChoices, hasChoice } from './choices.js';
+import { chooseAmongMembers } from './choose-member.js';
 import { remedyFinders } from './find-remedy.js';
-import { adviseOnContainer } from './remedies/container.js';
-import type { Refusal, Remedy, RemedyContext, RemedyStep, RepairContext } from './remedy.js';
+import { findMemberKey, focusOn, nameUnit } from './local-members.js';
+import { adviseByHand } from './remedies/by-hand.js';
+import type {
+  ChosenRemedy,
+  FindRemedy,
+  Refusal,
+  Remedy,
+  RemedyContext,
+  RemedyStep,
+  RepairContext,
+} from './remedy.js';
 import { replacesData } from './resume.js';
-
-export interface ChosenRemedy {
-  /** Undefined if there is no problem to repair. */
-  readonly finding: Finding | undefined;
-  readonly proposal: Remedy | Refusal | undefined;
-}
 
 /** Leaves out the finding about an unfinished repair: that repair continues from its journal, and needs no remedy. */
 export function prepareRepair(
@@ -64,8 +70,42 @@ export function listCandidates(context: RemedyContext): readonly (Finding | unde
   return explainNoRepair(context) === undefined ? attempts : [];
 }
 
-/** Finds the remedy for the first candidate that has one. */
+/** Chooses the local member to work on, and its remedy. */
 export async function chooseRemedy(context: RemedyContext, finders = remedyFinders): Promise<ChosenRemedy> {
+  const choose = async (view: ClusterEvidence, startedMembers?: readonly string[]) => {
+    const member = findMemberKey(view);
+    const own = { ...focusOn(context, member), ...(startedMembers && { startedMembers }) };
+    return addressProposal(await chooseForMember(own, finders), own, member);
+  };
+  return hasSeveralLocal(context.etcd) ? chooseAmongMembers(context, choose) : choose(context.etcd);
+}
+
+/** Makes the steps and the options name the member. */
+function addressProposal(
+  chosen: ChosenRemedy,
+  { etcd: view, choices }: RemedyContext,
+  member: string | undefined,
+): ChosenRemedy {
+  const { proposal } = chosen;
+  if (member === undefined || proposal === undefined) {
+    return { ...chosen, ...(member && { member }) };
+  }
+  if ('steps' in proposal) {
+    return { ...chosen, member, proposal: { ...proposal, member, steps: nameUnit(proposal.steps, view) } };
+  }
+  const repeatSelection = (command: TypedCommand): TypedCommand =>
+    nameExaminedCommand(command) === 'repair' && !command.words.includes('--data-dir')
+      ? { ...command, words: command.words.toSpliced(1, 0, ...selectMember(choices)) }
+      : command;
+  const options = proposal.options.map((each) => ({ ...each, commands: each.commands.map(repeatSelection) }));
+  return { ...chosen, member, proposal: { ...proposal, options } };
+}
+
+/** Finds the remedy for the first candidate that has one. */
+async function chooseForMember(
+  context: RemedyContext,
+  finders: readonly FindRemedy[],
+): Promise<ChosenRemedy> {
   const { findings, choices } = context;
   for (const finding of listCandidates(context)) {
     for (const find of finders) {
@@ -78,7 +118,7 @@ export async function chooseRemedy(context: RemedyContext, finders = remedyFinde
   }
   return {
     finding: findCritical(findings) ?? listBreaks(findings)[0],
-    proposal: explainNoRepair(context) === undefined ? adviseOnContainer(context) : undefined,
+    proposal: explainNoRepair(context) === undefined ? adviseByHand(context) : undefined,
   };
 }
 
@@ -133,10 +173,6 @@ export function explainNoRepair({ etcd, kubernetes }: RemedyContext): string | u
   }
   if (sqlStore !== undefined || distributionOf(kubernetes?.host).isManaged) {
     return 'a distribution manages the store of this host';
-  }
-  // A remedy acts on the installation of `findLocal`, but a finding may be about any of them.
-  if (listLocalViews(etcd).length > 1) {
-    return 'this host runs several members';
   }
   if (local?.hungDisk !== undefined) {
     return 'no step can help while the disk of this host’s member does not respond';

@@ -8,10 +8,14 @@ import { isOwnFile } from '../../base/files/own-file.js';
 import { stateDirectory } from '../../base/files/state-directory.js';
 import { userHome } from '../../base/files/user-home.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
+import { findChosenKey } from '../../etcd/connect/discovery/chosen-member.js';
+import { type HostEtcd, keyOf } from '../../etcd/distributions/installation.js';
+import { distributionOf } from '../../etcd/distributions/registry.js';
 import { noteFailedRead, tryRead } from '../../host/failed-reads.js';
 import { onOtherHost, type TypedCommand } from '../../messages/typed-command.js';
 import type { Finding } from '../../triage/result/finding.js';
 import type { KeptData } from '../plans/plan.js';
+import { listSequelSteps, needsKey } from './local-members.js';
 import type { Choices, Remedy, RemedyContext } from './remedy.js';
 
 /** Programs of this host that a repair stops. */
@@ -50,6 +54,10 @@ export interface Journal {
   readonly ranBefore?: RunningPrograms | undefined;
   /** The unfinished repairs that this repair has replaced, the latest first. */
   readonly earlier?: readonly EarlierRepair[];
+  /** The key of the member after which the journal's file is named. Undefined for `journal.json`. */
+  readonly owner?: string | undefined;
+  /** Set once the repair has reached a sequel: the number of steps that it has done for other members. */
+  readonly earlierSteps?: number;
   /** The index of the first step that is not known to be done. */
   readonly step: number;
   readonly hasFailed: boolean;
@@ -66,8 +74,46 @@ const format = 1;
 const findRepairs = (environment: Environment): string =>
   join(stateDirectory(environment, userHome()), 'repairs');
 
-export const findJournal = (environment: Environment): string =>
-  join(findRepairs(environment), 'journal.json');
+export const findJournal = (environment: Environment, { owner }: Pick<Journal, 'owner'> = {}): string =>
+  join(
+    findRepairs(environment),
+    owner === undefined ? 'journal.json' : `journal-${encodeURIComponent(owner.replaceAll(' ', '-'))}.json`,
+  );
+
+/**
+ * Lists the files that may have the journal of a cluster, so that two clusters on one host never share a journal.
+ * @param members the local members of that cluster
+ */
+export function listJournalPaths(environment: Environment, members: readonly HostEtcd[]): readonly string[] {
+  const isOfFiles = findChosenKey() === undefined && !distributionOf(members[0]?.installation).isContainer;
+  const owners = [...(isOfFiles ? [undefined] : []), ...(needsKey(members) ? members.map(keyOf) : [])];
+  return owners.map((owner) => findJournal(environment, { owner }));
+}
+
+/** Returns the journal for the next local member. Undefined if the repair has no further member. */
+export function beginSequel(journal: Journal): Journal | undefined {
+  const { remedy, earlierSteps = 0 } = journal;
+  const [next, ...sequels] = remedy.sequels ?? [];
+  return (
+    next && {
+      ...journal,
+      remedy: { ...remedy, member: next.member, steps: next.steps, sequels, edits: [] },
+      earlierSteps: earlierSteps + remedy.steps.length,
+      step: 0,
+      kept: [],
+      keptData: undefined,
+      dataVersion: next.dataVersion,
+      // Its old data must not start next to the new cluster, even if its join fails.
+      ranBefore: { hasEtcd: false, units: [] },
+    }
+  );
+}
+
+/** Counts the steps for all members. @param left the number of steps that are left for the present member */
+export function countSteps({ remedy, earlierSteps = 0 }: Journal, left: number) {
+  const own = earlierSteps + remedy.steps.length;
+  return { doneSteps: own - left, steps: own + listSequelSteps(remedy).length };
+}
 
 /** Such as `…/repairs/20260102T030405Z`. */
 export const nameRepairDirectory = (environment: Environment, nowMs: number): string =>
@@ -89,9 +135,17 @@ function addMissingTarget(_name: string, value: Partial<TypedCommand> | null): u
   return value?.program === 'etcdscope' ? { target: 'examined', ...value } : value;
 }
 
-/** Root runs the commands in a journal, so a file that another user can write counts as no journal. Never rejects. */
-export async function readJournal(environment: Environment): Promise<Journal | undefined> {
-  const path = findJournal(environment);
+/** Reads the journal of the cluster that has these local members. Never rejects. */
+export async function readJournal(
+  environment: Environment,
+  members: readonly HostEtcd[] = [],
+): Promise<Journal | undefined> {
+  const journals = await Promise.all(listJournalPaths(environment, members).map(readJournalFile));
+  return journals.find((each) => each !== undefined);
+}
+
+/** Root runs the commands in a journal, so a file that another user can write counts as no journal. */
+async function readJournalFile(path: string): Promise<Journal | undefined> {
   const file = await tryRead(path, () => open(path, readFlags));
   try {
     const stats = await file?.stat();
@@ -114,7 +168,7 @@ export async function readJournal(environment: Environment): Promise<Journal | u
 
 /** Resolves when the journal is durable. @throws WriteError */
 export async function writeJournal(environment: Environment, journal: Journal): Promise<void> {
-  const path = findJournal(environment);
+  const path = findJournal(environment, journal);
   try {
     await makeDirectory(dirname(path));
     await writeFileAtomically(path, 'replace', (file) => file.writeFile(JSON.stringify({ format, journal })));
@@ -129,5 +183,5 @@ export async function writeJournal(environment: Environment, journal: Journal): 
   }
 }
 
-export const removeJournal = (environment: Environment): Promise<void> =>
-  rm(findJournal(environment), { force: true });
+export const removeJournal = (environment: Environment, journal: Pick<Journal, 'owner'>): Promise<void> =>
+  rm(findJournal(environment, journal), { force: true });

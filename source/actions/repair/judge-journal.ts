@@ -12,16 +12,25 @@ import { findProcessStart, startSlackMs } from '../../host/process-start.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findLoginRefusal, hasQuorum, isQuorumLost } from '../../triage/evidence/cluster/quorum.js';
 import { findDownMember } from '../../triage/evidence/host/down-member.js';
-import { findHostEtcd, findMemberOnHost } from '../../triage/evidence/host/own-member.js';
+import {
+  findHostEtcd,
+  findLocal,
+  findMemberOnHost,
+  findViewByKey,
+  listLocalViews,
+} from '../../triage/evidence/host/own-member.js';
 import { hasRivalQuorum } from '../../triage/evidence/split-brain/rival-quorum.js';
 import { formatChoices, hasChoice } from './choices.js';
 import { listBreaks } from './choose-remedy.js';
 import { checkFiles } from './file-conditions.js';
 import type { Journal } from './journal.js';
+import { beginSequel } from './journal.js';
 import { findLaterEdit } from './kept-files.js';
+import { focusOn, onMember } from './local-members.js';
 import { isLastingCause } from './remedies/data-steps.js';
 import type { Condition, RemedyContext, RemedyStep } from './remedy.js';
 import {
+  actsOnOtherMember,
   changesContent,
   changesMembers,
   changesState,
@@ -52,21 +61,36 @@ export async function judgeJournal(
   context: RemedyContext,
   nowMs: number,
 ): Promise<Judgement> {
+  const { member } = journal.remedy;
+  const judgement = await onMember(member, () => judgeSteps(journal, focusOn(context, member), nowMs));
+  const sequel = judgement.remaining.length === 0 ? beginSequel(journal) : undefined;
+  return sequel === undefined || judgement.kind !== 'continues'
+    ? judgement
+    : judgeJournal(sequel, context, nowMs);
+}
+
+async function judgeSteps(journal: Journal, context: RemedyContext, nowMs: number): Promise<Judgement> {
   const { etcd, choices, findings } = context;
   const holds = async (condition: Condition) => (await checkCondition(condition, context)) === true;
   const undone = await listRemainingSteps(journal, { holds });
   const remaining = await omitNeedlessRestarts(journal, undone, context, nowMs);
-  const losesLaterWrites = remaining.some(discardsWrites) && (await mayHaveWritten(journal, context));
+  const hasWritten = remaining.some(discardsWrites) && (await mayHaveWritten(journal, context));
+  const losesLaterWrites = hasWritten || (await hasSequelWritten(journal, context));
   const common = { journal, remaining, losesLaterWrites };
+  // Without the flags, only the data that the operator has given up may be replaced.
+  const isUnconfirmed = losesLaterWrites && hasChoice(journal.choices) && !hasChoice(choices);
   const stale =
+    explainOtherMember(journal, context) ??
     explainStale(journal, remaining, {
       choices,
       // A member can be down without a finding, if the reason is unknown.
-      isHealthy: listBreaks(findings).length === 0 && findDownMember(etcd) === undefined,
+      isHealthy: listBreaks(findings).length === 0 && !hasDownMember(etcd),
       isServing: isServing(etcd),
       hasRival: hasRivalQuorum(etcd),
       nowMs,
-    }) ?? (await explainOtherState(journal, remaining, context));
+    }) ??
+    (isUnconfirmed ? 'a member has run on its old data since' : undefined) ??
+    (await explainOtherState(journal, remaining, context));
   if (stale !== undefined) {
     return { ...common, kind: 'stale', reason: stale };
   }
@@ -74,6 +98,20 @@ export async function judgeJournal(
   return obstacle === undefined
     ? { ...common, kind: 'continues' }
     : { ...common, kind: 'blocked', reason: obstacle };
+}
+
+const hasDownMember = (evidence: ClusterEvidence): boolean => listLocalViews(evidence).some(findDownMember);
+
+function explainOtherMember(
+  { remedy: { member }, choices }: Journal,
+  context: RemedyContext,
+): string | undefined {
+  const { dataDirectory } = context.choices;
+  if (member !== undefined && findViewByKey(context.etcd, member) === undefined) {
+    return `${safeText(member)} is gone`;
+  }
+  const own = [undefined, choices.dataDirectory, findLocal(context.etcd)?.etcd?.dataDirectory];
+  return own.includes(dataDirectory) ? undefined : 'it was started for another member';
 }
 
 /** Lists the plans that may run. The first plan whose checks pass is the repair. */
@@ -92,7 +130,7 @@ export function orderPlans(
 /** Without a new plan, a journal stays as long as it may be needed to bring the cluster back. */
 export const canDropJournal = ({ etcd, findings, choices }: RemedyContext): boolean =>
   formatChoices(choices).length === 0 &&
-  findDownMember(etcd) === undefined &&
+  !hasDownMember(etcd) &&
   !listBreaks(findings).some(({ severity }) => severity === 'critical');
 
 /** Undefined if it is unknown. A step checks its conditions again when it runs. */
@@ -138,9 +176,19 @@ const discardsWrites = (step: RemedyStep): boolean =>
   listStepEffects(step).some(({ kind }) => kind === 'starts-on-data') || replacesData(step);
 
 /** Also true if the journal does not know the state of the data. */
-async function mayHaveWritten({ dataVersion }: Journal, { etcd, host }: RemedyContext): Promise<boolean> {
+async function mayHaveWritten(
+  { dataVersion }: Pick<Journal, 'dataVersion'>,
+  { etcd, host }: RemedyContext,
+): Promise<boolean> {
   const current = await readDataVersion(host, findHostEtcd(etcd));
   return current === undefined ? findDownMember(etcd)?.data !== 'empty' : current !== dataVersion;
+}
+
+async function hasSequelWritten({ remedy }: Journal, context: RemedyContext): Promise<boolean> {
+  const written = (remedy.sequels ?? [])
+    .filter(({ steps }) => steps.some(discardsWrites))
+    .map(({ member, dataVersion }) => mayHaveWritten({ dataVersion }, focusOn(context, member)));
+  return (await Promise.all(written)).includes(true);
 }
 
 /** Says what has changed on this host or in its cluster, so that the steps would not do what their plan has shown. */
@@ -162,7 +210,12 @@ async function explainOtherState(
   if (built !== undefined && (await checkCondition(built, context)) === false) {
     return 'the data that it has built is no longer in place';
   }
-  if (journal.step === 0 && remaining.length === remedy.steps.length && isProblemGone(journal, context)) {
+  if (
+    journal.step === 0 &&
+    journal.earlierSteps === undefined &&
+    remaining.length === remedy.steps.length &&
+    isProblemGone(journal, context)
+  ) {
     return 'its problem is gone';
   }
   const edited = await findLaterEdit(journal, remaining, host);
@@ -184,7 +237,7 @@ async function explainObstacle(
   remaining: readonly RemedyStep[],
   { etcd: evidence, host }: RemedyContext,
 ): Promise<string | undefined> {
-  const next = remaining.find(({ etcd }) => etcd !== 'stops');
+  const next = remaining.find((step) => step.etcd !== 'stops' && !actsOnOtherMember(step));
   if (next === undefined) {
     return undefined;
   }

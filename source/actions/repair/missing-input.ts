@@ -5,9 +5,9 @@ import { supervisorOf } from '../../etcd/distributions/registry.js';
 import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
 import type { Finding } from '../../triage/result/finding.js';
 import { hasChoice } from './choices.js';
-import { type ChosenRemedy, listCandidates } from './choose-remedy.js';
+import { listCandidates } from './choose-remedy.js';
 import { explainUnsigned } from './remedies/openssl/manual-signing.js';
-import type { Refusal, RemedyContext } from './remedy.js';
+import type { ChosenRemedy, Refusal, RemedyContext } from './remedy.js';
 
 /** Returns `chosen` unless it has no proposal, and a remedy lacks an input. */
 export async function explainMissingInput(

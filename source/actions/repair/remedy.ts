@@ -18,7 +18,11 @@ export type { Condition, RemedyStep };
 export interface Remedy {
   /** Such as `Join m1 to the cluster again`. */
   readonly title: string;
+  /** The key of the member that the steps work on. Undefined for the only member that this host's files describe. */
+  readonly member?: string | undefined;
   readonly steps: readonly RemedyStep[];
+  /** The steps for further local members, which follow in the same repair. */
+  readonly sequels?: readonly Sequel[];
   /** The manifests whose lines it changes. */
   readonly edits?: readonly FileEdit[];
   /** Warnings that the operator must read before confirming, such as the writes that are lost. */
@@ -27,6 +31,12 @@ export interface Remedy {
   readonly removedMembers?: Rescue['removed'];
   /** The steps that are left afterwards, such as the command for the next host. */
   readonly afterwards?: readonly Omit<AdviceItem, 'label'>[];
+}
+
+export interface Sequel extends Pick<Remedy, 'steps'> {
+  readonly member: string;
+  /** The result of `readDataVersion` for that member when the journal was written. */
+  readonly dataVersion?: string | undefined;
 }
 
 /** The operator's decisions that can lose writes. `repair` makes none of them without a flag. */
@@ -45,6 +55,8 @@ export interface Choices {
   readonly joinUrl: string | undefined;
   /** `--revert` or `--finish-change`, for a changed manifest. They replace no data, so `hasChoice` leaves them out. */
   readonly change?: 'revert' | 'finish-change' | undefined;
+  /** `--data-dir`, as the files of that local member have it. It loses nothing, so `formatChoices` leaves it out. */
+  readonly dataDirectory?: string | undefined;
 }
 
 export interface RemedyContext {
@@ -60,6 +72,8 @@ export interface RemedyContext {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** A new directory for files that this repair moves away or saves. It exists before the first step. */
   readonly directory: string;
+  /** The keys of the local members that earlier steps of the same repair start. */
+  readonly startedMembers?: readonly string[];
 }
 
 /** A `RemedyContext` with the full diagnosis that it was made from. */
@@ -92,3 +106,11 @@ export type FindRemedy = (
   finding: Finding | undefined,
   context: RemedyContext,
 ) => Promise<Remedy | Refusal | undefined> | Remedy | Refusal | undefined;
+
+export interface ChosenRemedy {
+  /** Undefined if there is no problem to repair. */
+  readonly finding: Finding | undefined;
+  readonly proposal: Remedy | Refusal | undefined;
+  /** The key of the local member that the proposal is about. */
+  readonly member?: string | undefined;
+}

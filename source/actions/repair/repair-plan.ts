@@ -21,9 +21,11 @@ import {
 } from '../plans/plan.js';
 import { adoptOrder } from '../plans/plan-change.js';
 import { cautionCheck, failCheck, passCheck } from '../plans/plan-checks.js';
-import { formatChoices, hasChoice } from './choices.js';
+import { formatArguments, hasChoice } from './choices.js';
 import { clusterLockName, needsClusterLock } from './cluster-lock.js';
 import type { Journal } from './journal.js';
+import { beginSequel, countSteps } from './journal.js';
+import { listSequelSteps, nameOwnData, onMember, toOtherMember } from './local-members.js';
 import type { Remedy, RemedyContext, RemedyStep } from './remedy.js';
 import { hasReplacedData, replacesData } from './resume.js';
 import { describeCondition, type RepairPorts, runStep, type StepTask } from './run-step.js';
@@ -104,12 +106,13 @@ export function planRepair(
   checks: readonly PlanCheck[],
   ports: RepairPorts,
 ): PlanDraft {
-  const { journal, isResumed, steps, preview } = repair;
+  const { journal, isResumed, preview } = repair;
   const { remedy, directory } = journal;
+  const steps = [...repair.steps, ...listSequelSteps(remedy)];
   const { etcd } = context;
   const nested = preview?.planned.kind === 'plan' ? preview.planned.plan : undefined;
   const usesDirectory = steps.some(({ command }) => command.words.some((word) => word.includes(directory)));
-  const planSteps = steps.map((step) =>
+  const planSteps = repair.steps.map((step) =>
     createStep(step, journal, ports, step === preview?.step ? nested : undefined),
   );
   return {
@@ -128,7 +131,7 @@ export function planRepair(
         ...(step === preview?.step ? (nested?.happens ?? []).map((text) => message`- ${text}`) : []),
       ]),
       'Then triage runs again, and checks the result.',
-      ...(steps.some(replacesData)
+      ...(repair.steps.some(replacesData) && journal.earlierSteps === undefined
         ? [
             'If the repair fails before the data is replaced, it starts again what it has stopped, if that is safe.',
           ]
@@ -155,8 +158,21 @@ export function planRepair(
     clusterId: etcd.clusterId ?? nested?.clusterId ?? 0n,
     evidence: undefined,
     host: describeDiagnosedHost({ ...context, choices: journal.choices }),
-    steps: planSteps,
+    steps: [...planSteps, ...createSequelSteps(journal, ports)],
   };
+}
+
+function createSequelSteps(journal: Journal, ports: RepairPorts): readonly HostStep[] {
+  const sequel = beginSequel(journal);
+  if (sequel === undefined) {
+    return [];
+  }
+  const { steps, member = '' } = sequel.remedy;
+  const own = steps.map((step) => ({
+    ...createStep(step, sequel, ports, undefined),
+    effects: listStepEffects(toOtherMember(step, member)),
+  }));
+  return [...own, ...createSequelSteps(sequel, ports)];
 }
 
 function describeAcceptance(
@@ -164,13 +180,13 @@ function describeAcceptance(
   nested: PlanDraft | undefined,
 ): Pick<PlanDraft, 'next'> | undefined {
   const flags = listAcceptingFlags(nested?.checks ?? []);
-  const command = onExamined('repair', ...formatChoices(choices), ...flags);
+  const command = onExamined('repair', ...formatArguments(choices), ...flags);
   return flags.length === 0 ? undefined : { next: [comment('Only if you accept that loss:'), command] };
 }
 
 function describeFindings(
   { journal, isResumed, steps }: Repair,
-  { findings: [first] }: RemedyContext,
+  { findings: [first], etcd }: RemedyContext,
   nested: PlanDraft | undefined,
 ): Pick<PlanDraft, 'found' | 'background'> {
   const { remedy, finding } = journal;
@@ -183,6 +199,7 @@ function describeFindings(
       ? []
       : [`${isResumed ? 'Before the repair: ' : ''}${dropPeriod(finding.title)}. [${finding.code}]`]),
   ];
+  const progress = countSteps(journal, steps.length);
   const facts = formatFacts(finding?.evidence);
   const evidence = nested?.found ?? (facts && !isResumed ? [facts] : []);
   // A diff shows the problem better than its title does.
@@ -194,8 +211,8 @@ function describeFindings(
     found: [
       ...problems,
       ...evidence,
-      ...(isResumed ? [`Steps done: ${remedy.steps.length - steps.length} of ${remedy.steps.length}.`] : []),
-      ...(isDataReplaced ? ['The data of this host is already replaced.'] : []),
+      ...(isResumed ? [`Steps done: ${progress.doneSteps} of ${progress.steps}.`] : []),
+      ...(isDataReplaced ? [`${capitalize(nameOwnData(etcd))} is already replaced.`] : []),
     ],
     background: remedy.steps.some(replacesData) ? [] : background,
   };
@@ -213,6 +230,12 @@ function describeUndo(
   journal: Journal,
   nested: PlanDraft | undefined,
 ): Pick<PlanDraft, 'undo' | 'undoCommands'> {
+  if (listSequelSteps(journal.remedy).some(replacesData)) {
+    return {
+      undo: 'Each member keeps its old data in a directory before-* in its data directory. There is no way back once a member has joined.',
+      undoCommands: [],
+    };
+  }
   const { text, commands = [] } = findUndo(journal, predictProgress(journal)) ?? {};
   const sentences = [
     !journal.remedy.steps.some(replacesData) && nested?.undo,
@@ -272,8 +295,9 @@ function createStep(
   // A resumed repair may stop etcd again, with an earlier step. That must not move the journal back.
   const next = Math.max(journal.step, journal.remedy.steps.indexOf(step) + 1);
   return toHostStep(step, signStep(step, nested), async (task) => {
-    const result = await runStep(step, ports, task);
-    await ports.record({ ...journal, step: next, hasFailed: false, updatedAtMs: ports.nowMs() });
+    const result = await onMember(journal.remedy.member, () => runStep(step, ports, task));
+    const done = { ...journal, step: next, hasFailed: false, updatedAtMs: ports.nowMs() };
+    await ports.record((next === journal.remedy.steps.length && beginSequel(done)) || done);
     return result;
   });
 }

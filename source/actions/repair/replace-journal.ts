@@ -6,12 +6,13 @@ import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
 import type { PlanCheck } from '../plans/plan.js';
 import { cautionCheck, doubtCheck } from '../plans/plan-checks.js';
-import { formatChoices, hasChoice, isSameChoice } from './choices.js';
+import { formatArguments, formatChoices, hasChoice, isSameChoice } from './choices.js';
 import type { EarlierRepair, Journal } from './journal.js';
 import type { Judgement } from './judge-journal.js';
 import {
   changesContent,
   changesMembers,
+  createsCluster,
   hasReplacedData,
   isEtcdLeftStopped,
   replacesData,
@@ -49,8 +50,14 @@ export function replaceJournal(fresh: Journal, judgement: Judgement): Journal {
   );
   // If the new plan fails too, it starts again what both have stopped.
   const hasStopped = isEtcdLeftStopped(journal) || listStoppedUnits(listBegunSteps(journal)).length > 0;
-  const isStillStopped = hasStopped && !hasReplacedData(journal, remaining);
-  return { ...fresh, earlier, ranBefore: isStillStopped ? journal.ranBefore : undefined };
+  const isSameMember = fresh.remedy.member === journal.remedy.member;
+  const isStillStopped = isSameMember && hasStopped && !hasReplacedData(journal, remaining);
+  return {
+    ...fresh,
+    owner: journal.owner,
+    earlier,
+    ranBefore: isStillStopped ? journal.ranBefore : undefined,
+  };
 }
 
 /** Returns the warnings that a plan needs because of the unfinished repair, which it continues or replaces. */
@@ -69,12 +76,16 @@ export function checkUnfinished(planned: Journal, judgement: Judgement): readonl
   if (planned === journal) {
     return laterWrites;
   }
-  const command = onExamined('repair', ...formatChoices(journal.choices));
+  const command = onExamined('repair', ...formatArguments(journal.choices));
   const reason = judgement.kind === 'continues' ? '' : `: ${judgement.reason}`;
   const replaces = cautionCheck(
     message`this replaces the unfinished repair “${journal.remedy.title}” (${command})${reason}`,
   );
-  if (isRepeated && hasChoice(planned.choices) && hasReplacedData(journal, remaining)) {
+  const isReplaced =
+    journal.earlierSteps === undefined
+      ? hasReplacedData(journal, remaining)
+      : planned.remedy.steps.some(createsCluster);
+  if (isRepeated && hasChoice(planned.choices) && isReplaced) {
     const text =
       'the unfinished repair has already replaced the data of this host. This plan replaces it a second time, and gives up the writes since then';
     return [replaces, doubtCheck('data-replaced-twice', text)];

@@ -20,9 +20,12 @@ export const changesState = (step: RemedyStep): boolean =>
 /** Leaves out the moves of a manifest that only stop and start etcd. */
 export const changesContent = (step: RemedyStep): boolean => changesState(step) && step.etcd === undefined;
 
+export const actsOnOtherMember = ({ effects = [] }: RemedyStep): boolean =>
+  effects.some(({ kind }) => kind === 'on-other-member');
+
 /** The operator must repeat the flags of a repair until the step that they have chosen is done. */
-export const needsChoices = ({ choices }: Journal, remaining: readonly RemedyStep[]): boolean =>
-  remaining.some(choices.change === undefined ? replacesData : changesContent);
+export const needsChoices = ({ choices, earlierSteps }: Journal, remaining: readonly RemedyStep[]): boolean =>
+  earlierSteps === undefined && remaining.some(choices.change === undefined ? replacesData : changesContent);
 
 export const hasReplacedData = ({ remedy }: Journal, remaining: readonly RemedyStep[]): boolean =>
   remedy.steps.some(replacesData) && !remaining.some(replacesData);
@@ -47,7 +50,9 @@ export async function listRemainingSteps(
   const needsStop =
     last?.etcd === 'stops' && remaining.slice(0, startAt < 0 ? undefined : startAt).some(changesState);
   // A reboot, or the operator, may have started etcd again.
-  const stops = needsStop ? steps.slice(0, at).filter(({ etcd }) => etcd === 'stops') : [];
+  const stops = needsStop
+    ? steps.slice(0, at).filter((step) => step.etcd === 'stops' || actsOnOtherMember(step))
+    : [];
   return (await Promise.all(stops.map(isDone))).includes(false) ? [...stops, ...remaining] : remaining;
 }
 

@@ -9,6 +9,8 @@ export interface RepairOutcome {
   readonly message: string;
   /** The clause that says why a remedy has refused. */
   readonly reason?: string | undefined;
+  /** The key of the local member that a refusal is about. */
+  readonly member?: string | undefined;
   /** `runsHere` marks a command for this host that the inspector can replace. */
   readonly next: readonly (Refusal['options'][number] & { readonly runsHere?: 'repair' | 'triage' })[];
   readonly result?: RunResult | undefined;

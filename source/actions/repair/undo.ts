@@ -9,7 +9,7 @@ import type { KeptData } from '../plans/plan.js';
 import type { Journal } from './journal.js';
 import { listChanged, locateCopy } from './kept-files.js';
 import type { RemedyStep } from './remedy.js';
-import { changesMembers, replacesData } from './resume.js';
+import { actsOnOtherMember, changesMembers, replacesData } from './resume.js';
 
 export interface Progress {
   /** The number of steps that have begun. */
@@ -47,6 +47,9 @@ export function findUndo(journal: Journal, progress: Progress): Undo | undefined
   const { remedy, keptData } = journal;
   const begun = remedy.steps.slice(0, progress.begunSteps);
   const caveat = begun.some(changesMembers) ? ' (the member list stays changed)' : '';
+  if (!progress.isDataReplaced && journal.earlierSteps !== undefined) {
+    return undefined;
+  }
   if (!progress.isDataReplaced) {
     const restores = restoreFiles(journal, begun, progress.files);
     const isEdited = listChanged(begun).some(
@@ -96,7 +99,10 @@ const stopsEtcd = ({ etcd }: RemedyStep): boolean => etcd === 'stops';
 /** True for a step that starts, ends or reloads a program, and does not stop etcd. */
 export const isRestart = (step: RemedyStep): boolean =>
   step.effects?.some(({ kind }) => kind === 'ends-pod') === true ||
-  (!stopsEtcd(step) && ['pkill', 'systemctl'].includes(step.command.words[0] ?? ''));
+  (step.etcd === 'starts' && step.changes === undefined) ||
+  (!stopsEtcd(step) &&
+    !actsOnOtherMember(step) &&
+    ['pkill', 'systemctl'].includes(step.command.words[0] ?? ''));
 
 const listRestarts = (steps: readonly RemedyStep[]): readonly TypedCommand[] =>
   steps.filter(isRestart).map(toCommand);

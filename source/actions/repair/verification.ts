@@ -5,7 +5,7 @@ import { controlPlane } from '../../etcd/distributions/steps/pods.js';
 import { findValue } from '../../host/probe-result.js';
 import { findLoginRefusal, hasQuorum } from '../../triage/evidence/cluster/quorum.js';
 import { memberLabel } from '../../triage/evidence/cluster/responding-members.js';
-import { findDownMember } from '../../triage/evidence/host/down-member.js';
+import { findDownMember, isRemoved } from '../../triage/evidence/host/down-member.js';
 import { findLocal, findMemberOnHost } from '../../triage/evidence/host/own-member.js';
 import { isEndpointOfOthers } from '../../triage/evidence/kubernetes/endpoint/state.js';
 import { findOwnNodeName } from '../../triage/evidence/kubernetes/host-state.js';
@@ -16,12 +16,24 @@ import { isKubernetesLink } from '../../triage/result/links.js';
 import { hasTrait } from '../../triage/result/traits.js';
 import { listBreaks } from './choose-remedy.js';
 import type { Journal } from './journal.js';
+import { listOtherViews, nameOwnMember } from './local-members.js';
 import type { RemedyContext, RepairContext } from './remedy.js';
 import { isEtcdLeftStopped, replacesData } from './resume.js';
 
 /** True if the remedy continues on other hosts, and the cluster cannot work before that. */
 export const awaitsOtherHosts = ({ remedy }: Journal, { etcd }: RemedyContext): boolean =>
-  (remedy.afterwards ?? []).length > 0 && !hasQuorum(etcd) && etcd.members.length > 1;
+  ((remedy.afterwards ?? []).length > 0 || listOtherViews(etcd).some(findDownMember)) &&
+  !hasQuorum(etcd) &&
+  etcd.members.length > 1;
+
+/** Finds the problem of another local member that is down, and was not removed. This host is not repaired then. */
+export function findOtherDownMember({ etcd, findings }: RemedyContext): Finding | undefined {
+  const down = listOtherViews(etcd).filter(
+    (view) => findDownMember(view) && !isRemoved(findDownMember(view)),
+  );
+  const breaks = down.length === 0 ? [] : listBreaks(findings);
+  return breaks.find((each) => down.some((view) => isAbout(each, nameOwnMember(view)))) ?? breaks[0];
+}
 
 /**
  * True if the finding is about other nodes, or about an endpoint that another master serves. Only a repair there ends

@@ -4,6 +4,7 @@ import type { Salvage } from '../../../node-core/offline/open/salvage.js';
 import { formatList } from '../../base/text/format-list.js';
 import { calendarDay, clockTime, formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { selectMember } from '../../etcd/distributions/printed-steps.js';
 import type { ListedSnapshot } from '../../etcd/snapshots/listed-file.js';
 import { findValue } from '../../host/probe-result.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
@@ -15,7 +16,14 @@ import {
   newestRevision,
 } from '../../triage/evidence/cluster/responding-members.js';
 import { findDownMember, isDamaged, isListComplete } from '../../triage/evidence/host/down-member.js';
-import { findLocal, findMemberOnHost } from '../../triage/evidence/host/own-member.js';
+import {
+  findLocal,
+  findLocalOf,
+  findMemberOnHost,
+  hasSeveralLocal,
+  listLocalViews,
+} from '../../triage/evidence/host/own-member.js';
+import { nameOwn } from '../../triage/evidence/host/shared-host.js';
 import { findOwnChoiceFlag } from '../../triage/result/repair-advice.js';
 import { describeData } from '../rescue/source-data.js';
 import type { Refusal } from './remedy.js';
@@ -68,7 +76,7 @@ export const listBases = (files: readonly ListedSnapshot[], evidence: ClusterEvi
 
 /** Returns sentences about the writes that only other members have. */
 function describeOtherMembers(evidence: ClusterEvidence): readonly string[] {
-  const others = findVoters(evidence).filter((each) => each !== findMemberOnHost(evidence));
+  const others = findVoters(evidence).filter((each) => findLocalOf(evidence, each) === undefined);
   const revision = findOwnRevision(evidence);
   const newer = findRespondingMembers(evidence).filter(
     ({ status }) => revision !== undefined && status.revision > revision,
@@ -81,6 +89,7 @@ function describeOtherMembers(evidence: ClusterEvidence): readonly string[] {
     ...(others.length === 0 && isListComplete(evidence)
       ? []
       : [`Only if ${lost} lost permanently. Loses writes that this host lacks.`]),
+    ...(hasSeveralLocal(evidence) ? ['The other members of this host give up their data, and join.'] : []),
     ...newer.map(
       ({ member, status }) => `${memberLabel(member)} has newer data: rev ${formatNumber(status.revision)}.`,
     ),
@@ -105,7 +114,7 @@ function describeIntactData(evidence: ClusterEvidence): OwnWay {
   const at = revision === undefined ? '' : `, at rev ${formatNumber(revision)}`;
   return {
     way: {
-      title: `Continue alone with this host’s data${at}`,
+      title: `Continue ${hasSeveralLocal(evidence) ? '' : 'alone '}with ${nameOwn(evidence, 'this host')}’s data${at}`,
       loss: describeOtherMembers(evidence).join(' ') || 'The last writes may be missing.',
       flags: ['--new-cluster'],
     },
@@ -121,7 +130,7 @@ function describeSalvage(
   const bases = listBases(files, evidence);
   const ofOthers = describeOtherMembers(evidence);
   const createWay = (loss: string, base: string | undefined): RepairWay => ({
-    title: `Salvage this host’s data${base === undefined ? '' : ` with ${safeText(base)}`}`,
+    title: `Salvage ${nameOwn(evidence, 'this host')}’s data${base === undefined ? '' : ` with ${safeText(base)}`}`,
     loss: [loss, ...ofOthers].join(' '),
     flags: ['--new-cluster', ...(base === undefined ? [] : [`--backups=${base}`])],
   });
@@ -233,7 +242,7 @@ function describeOtherFile(backupCount: number): RepairWay {
 
 function describeJoin(evidence: ClusterEvidence, peerUrl?: string): RepairWay {
   const revision = findOwnRevision(evidence);
-  const loss = `Loses writes that only this host has${revision === undefined ? '' : `; its data is at rev ${formatNumber(revision)}`}.`;
+  const loss = `Loses writes that only ${nameOwn(evidence, 'this host')} has${revision === undefined ? '' : `; its data is at rev ${formatNumber(revision)}`}.`;
   const help = 'Type the peer URL of a member of the cluster that continues, such as https://10.0.0.1:2380.';
   return peerUrl === undefined || peerUrl === 'PEER_URL'
     ? {
@@ -264,7 +273,19 @@ export function listWays(
   const own = offersSalvage(options, evidence)
     ? describeSalvage(evidence, files, forecast)
     : describeIntactData(evidence);
-  const ownWays = offers(options, '--new-cluster') ? [own.way] : [];
+  const ownWays = options
+    .filter((option) => findOwnChoiceFlag(option) === '--new-cluster')
+    .map(({ commands }) => {
+      const words = commands.flatMap((command) => command.words);
+      const view = listLocalViews(evidence).find((each) =>
+        words.includes(findLocal(each)?.etcd?.dataDirectory ?? ''),
+      );
+      const { way } =
+        view === undefined || findLocal(view) === findLocal(evidence) ? own : describeIntactData(view);
+      return view === undefined
+        ? way
+        : { ...way, flags: [...way.flags, ...selectMember(findLocal(view)?.etcd ?? {})] };
+    });
   const joins = options
     .filter((option) => findOwnChoiceFlag(option) === '--join')
     .map(({ commands }) => describeJoin(evidence, commands[0]?.words.at(-1)));

@@ -3,7 +3,11 @@ import { join } from 'node:path';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { FileLockedError, lockFile } from '../../../node-core/shared/file-lock.js';
 import { locateWal } from '../../../node-core/shared/wal-location.js';
+import type { HostFiles } from '../../host/host-files.js';
+import { isActive, listMembersOnData } from '../plans/data-users.js';
+import type { LocalMember } from './local-member.js';
 import type { DataDirectories } from './swap.js';
+import { listDirectories } from './swap.js';
 
 const databaseOf = ({ data }: DataDirectories): string => join(data, 'member', 'snap', 'db');
 
@@ -21,6 +25,18 @@ export async function isDatabaseLocked(directories: DataDirectories): Promise<bo
     }
     throw error;
   }
+}
+
+/** Also true for a container whose restart policy is about to start etcd again. */
+export async function isDataInUse(
+  { directories, etcd }: Pick<LocalMember, 'directories' | 'etcd'>,
+  host: HostFiles,
+): Promise<boolean> {
+  if (await isDatabaseLocked(directories)) {
+    return true;
+  }
+  const mayBeMounted = etcd === undefined || etcd.container !== undefined;
+  return mayBeMounted && (await listMembersOnData(host, listDirectories(directories))).some(isActive);
 }
 
 /** Returns a text that changes when etcd starts on the data, because it writes to its database then. */

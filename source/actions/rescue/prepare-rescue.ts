@@ -9,6 +9,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { fetchBackup, resolveBackup } from '../../etcd/backup-store/backup-fetcher.js';
 import { openBackup } from '../../etcd/backup-store/open-backup.js';
+import { sharesUrl } from '../../etcd/connect/members/member-urls.js';
 import type { KeyCheck } from '../../etcd/distributions/key-check.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import type { ClusterIdentity } from '../../etcd/identity/compare-clusters.js';
@@ -47,7 +48,7 @@ import { type MomentChoice, rebuildMoment } from './past-moment.js';
 import type { RescueFacts } from './plan-facts.js';
 import { isRunning } from './probe-members.js';
 import { recallCluster, rememberCluster } from './remember-cluster.js';
-import { assumeRemovals, probeAfterRemovals } from './removed-members.js';
+import { assumeRemovals, assumeStops, probeAfterRemovals } from './removed-members.js';
 import { createDataStep, nameKeptDirectory } from './replace-data.js';
 import { findObstacle, listSilences, type RescueSource } from './rescue-checks.js';
 import { describeKept, mayLackWrites, planRescue } from './rescue-plan.js';
@@ -259,12 +260,15 @@ function chooseProbe({
   snapshot,
   isPreview,
 }: Pick<RescueRequest, 'snapshot' | 'isPreview'>): typeof probeSituation {
-  if (snapshot === undefined) {
-    return probeSituation;
+  if (isPreview !== true) {
+    return snapshot === undefined ? probeSituation : probeAfterRemovals;
   }
-  return isPreview === true
-    ? (...args) => probeAfterRemovals(...args).then(assumeRemovals)
-    : probeAfterRemovals;
+  return snapshot === undefined
+    ? (...args) => probeSituation(...args).then(assumeStops)
+    : (...args) =>
+        probeAfterRemovals(...args)
+          .then(assumeRemovals)
+          .then(assumeStops);
 }
 
 /** Damaged data may not say who the members are, while the backup below it does. */
@@ -358,7 +362,7 @@ interface PlanInputs {
 
 function createRescueStep(
   {
-    situation: { member, own },
+    situation: { member, own, others },
     snapshot,
     origin,
     rebuilt,
@@ -378,7 +382,13 @@ function createRescueStep(
       ? reader.take({ ...task, fetcher })
       : serveData(snapshot, {}, { ...task, fetcher });
   let result: { readonly clusterId: bigint; readonly revision: number } | undefined;
-  const claim = createClaim(member, known);
+  // A container's peer port is not in this host's network.
+  const isHidden = ({ peerUrls }: KnownMember) =>
+    others.some(({ local }) => local?.container?.hasOwnNetwork && sharesUrl(local.peerUrls, peerUrls));
+  const claim = createClaim(
+    member,
+    known.filter((each) => !isHidden(each)),
+  );
   const step = createDataStep({
     member,
     keptName,

@@ -17,6 +17,7 @@ import {
 import { locateUrl } from '../../etcd/client/route.js';
 import { sharesUrl } from '../../etcd/connect/members/member-urls.js';
 import { createMember } from '../../etcd/connect/members/merge-members.js';
+import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import type { HostFiles } from '../../host/host-files.js';
 import { isLoopback, isLoopbackUrl } from '../../host/network/address-syntax.js';
@@ -44,6 +45,10 @@ export interface ProbedMember {
   readonly isSilent?: boolean;
   /** Set if it has left the cluster before a restore, or is about to. It then does not count as running. */
   readonly removal?: 'done' | 'planned';
+  /** Set if it is another member of this host. */
+  readonly local?: HostEtcd;
+  /** True if it runs, and the repair stops it first. `port` is `closed` then. */
+  readonly isAboutToStop?: boolean;
   /** The client URL at which it has responded. */
   readonly endpoint?: string | undefined;
   /** Set if it tells its status only after a login that this client lacks. */

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { supervisorOf } from '../../etcd/distributions/registry.js';
 import { readDatabase } from '../../host/member-data/membership.js';
 import type { LocalMember } from './local-member.js';
 import type { CandidateMember, ProbedMember } from './probe-members.js';
@@ -57,4 +58,14 @@ export function assumeRemovals(situation: Situation): Situation {
     own: { ...own, hasLeader: false },
     others: others.map((each) => (isListed(each) ? { ...each, hasLeader: false, removal: 'planned' } : each)),
   };
+}
+
+/** Returns the situation after the repair has stopped the other local members. A quorum of them stays an obstacle. */
+export function assumeStops(situation: Situation): Situation {
+  const isStopped = (each: ProbedMember): boolean =>
+    each.port === 'open' && !each.hasLeader && supervisorOf(each.local).isRepairable === true;
+  const others = situation.others.map(
+    (each): ProbedMember => (isStopped(each) ? { ...each, port: 'closed', isAboutToStop: true } : each),
+  );
+  return { ...situation, others };
 }

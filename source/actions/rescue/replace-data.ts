@@ -1,24 +1,32 @@
 /** The step that a rescue and a rejoin share: build new data next to the old, check once more, and swap. */
 
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { DirectoryLockedError } from '../../../node-core/ports/lock.js';
 import { realLocker } from '../../../node-core/ports/real-lock.js';
 import { makeDirectory } from '../../../node-core/shared/make-directory.js';
+import { readEnvironment } from '../../base/current-run.js';
 import { explainError } from '../../base/errors/explain-error.js';
+import { writeFileAtomically } from '../../base/files/write-atomically.js';
+import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { listStopCommands } from '../../etcd/distributions/printed-steps.js';
 import type { HostEffect } from '../../etcd/distributions/steps/host-effect.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
+import { machineHostFiles, openHost } from '../../host/host-files.js';
 import { parking } from '../../host/manifests/directory.js';
+import { readIds } from '../../host/member-data/stored-ids.js';
 import { joinTexts, message, type Text } from '../../messages/message.js';
 import type { DataStep } from '../plans/plan.js';
-import { fingerprintData, isDatabaseLocked } from './data-in-use.js';
+import { fingerprintData, isDataInUse } from './data-in-use.js';
 import { RescueError } from './errors.js';
 import type { LocalMember } from './local-member.js';
 import { applyOwnership, claimForOwner, makeOwnedDirectory, type Ownership } from './ownership.js';
 import {
   type DataDirectories,
   finishSwap,
+  idFileName,
   listDirectories,
   removeWork,
   stagedDirectories,
@@ -68,6 +76,7 @@ export function createDataStep(replacement: Replacement): DataStep {
       await removeWork(directories);
       const staged = stagedDirectories(directories);
       const built = await replacement.build(staged, task);
+      await stageIdFile(directories, staged);
       for (const directory of listDirectories(staged)) {
         await applyOwnership(directory, ownership);
       }
@@ -81,6 +90,19 @@ export function createDataStep(replacement: Replacement): DataStep {
       return note === undefined ? built : message`${built}; ${safeText(note)}`;
     },
   );
+}
+
+async function stageIdFile({ data }: DataDirectories, staged: DataDirectories): Promise<void> {
+  if (existsSync(join(data, idFileName))) {
+    const ids = await readIds(machineHostFiles('/'), {
+      dataDirectory: staged.data,
+      walDirectory: staged.wal,
+    });
+    await (ids &&
+      writeFileAtomically(join(staged.data, idFileName), 'new', (file) =>
+        file.writeFile(`${hexId(ids.memberId)}\n`),
+      ));
+  }
 }
 
 /** The commands after the step put a parked manifest back. Only the printed stop commands use the parking path. */
@@ -110,7 +132,7 @@ function adviseStop({ etcd }: LocalMember): Text {
 }
 
 async function requireStopped(member: LocalMember): Promise<void> {
-  if (await isDatabaseLocked(member.directories)) {
+  if (await isDataInUse(member, openHost(readEnvironment()))) {
     throw new RescueError(message`etcd was started meanwhile: ${adviseStop(member)}`);
   }
 }

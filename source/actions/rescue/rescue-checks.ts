@@ -211,7 +211,8 @@ export function checkOthers(situation: Situation): readonly PlanCheck[] {
   const hidden = others.filter(({ blockingRule }) => blockingRule !== undefined);
   const probed = others.filter(({ blockingRule }) => blockingRule === undefined);
   const blocked = probed.filter(({ isBlocked }) => isBlocked);
-  const closed = probed.filter(({ port, isBlocked }) => port === 'closed' && !isBlocked);
+  const closed = probed.filter(({ port, isBlocked, local }) => port === 'closed' && !isBlocked && !local);
+  const stopped = probed.filter(({ port, local }) => port === 'closed' && local);
   const unreachable = probed.filter(({ port, isBlocked }) => port === 'unreachable' && !isBlocked);
   const withoutRevision = others.filter((each) => isRunning(each) && each.revision === undefined);
   const caution = (members: readonly ProbedMember[], text: string) =>
@@ -221,6 +222,10 @@ export function checkOthers(situation: Situation): readonly PlanCheck[] {
     ...caution(
       closed,
       'the host is up, but etcd does not run there. If it can be started on its data, do that instead: nothing is lost then',
+    ),
+    ...caution(
+      stopped,
+      'on this host. If a quorum can be started on its data, do that instead: nothing is lost then',
     ),
     ...caution(
       unreachable,
@@ -253,6 +258,9 @@ function describeState(probed: ProbedMember): string {
   }
   if (probed.removal !== undefined) {
     return probed.removal === 'done' ? 'was removed from the cluster' : 'is removed from the cluster first';
+  }
+  if (probed.local !== undefined && probed.port === 'closed') {
+    return `is stopped${probed.isAboutToStop ? ' first' : ''}${atRevision(probed)}`;
   }
   if (probed.isBlocked === true || probed.blockingRule !== undefined) {
     return 'is behind a firewall';

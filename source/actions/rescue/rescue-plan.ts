@@ -2,7 +2,9 @@ import { join } from 'node:path';
 import { formatAge, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
+import { selectMember } from '../../etcd/distributions/printed-steps.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/script.js';
+import { isAhead } from '../../etcd/identity/choose-side.js';
 import { warnOfEarlierRevision } from '../../etcd/snapshots/revision-bump.js';
 import { message } from '../../messages/message.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
@@ -14,7 +16,7 @@ import {
   type PlanCheck,
   type PlanDraft,
 } from '../plans/plan.js';
-import { cautionCheck, failCheck } from '../plans/plan-checks.js';
+import { cautionCheck, doubtCheck, failCheck } from '../plans/plan-checks.js';
 import { describeRejoining, formatSteps, runWhileStopped, startLines } from '../recovery/steps.js';
 import { checkStopped, forcesNewCluster } from './host-checks.js';
 import type { LocalMember } from './local-member.js';
@@ -200,7 +202,16 @@ function checkSource({
   const soundRevision = isDamaged(ownData) ? 0 : (factsOf(ownData)?.revision ?? 0);
   const isOlder =
     goesBack && origin?.isOtherCluster !== true && source !== undefined && soundRevision > source.revision;
+  const newer = others.filter(
+    ({ local, revision }) => local && !goesBack && source && isAhead(revision, source.revision),
+  );
   return [
+    ...newer.map(({ label, revision = 0 }) =>
+      doubtCheck(
+        'newer-data',
+        `${label} on this host has data up to revision ${formatNumber(revision)}, which the new cluster would lack`,
+      ),
+    ),
     ...(isOlder
       ? [
           cautionCheck(
@@ -241,9 +252,15 @@ function describeAfterwards({
   ];
   return [
     { text: 'Here: start etcd, unless it runs by now', lines: startLines(member.etcd) },
-    ...others.map(({ label, member: other }) =>
-      describeRejoining({ ...other, label }, member.peerUrls, flags),
-    ),
+    ...others.map(({ label, member: other, local }) => {
+      if (local === undefined) {
+        return describeRejoining({ ...other, label }, member.peerUrls, flags);
+      }
+      const command = onExamined('rejoin', ...member.peerUrls.slice(0, 1), ...flags, ...selectMember(local));
+      const afterStart = onExamined('member', 'promote', local.peerUrls[0] ?? '', '--wait');
+      const lines = runWhileStopped(local, { command, isGuarded: false, afterStart });
+      return { text: `Here: have ${label} join the new cluster`, lines };
+    }),
   ];
 }
 
@@ -254,7 +271,7 @@ function describeInstead(
   if (origin?.check.result === 'failed') {
     return [];
   }
-  if (obstacle?.on !== undefined) {
+  if (obstacle?.on !== undefined && obstacle.on.local === undefined) {
     return [
       {
         text: `On the host of ${obstacle.on.label}: continue there`,

@@ -6,11 +6,14 @@ import type { Fetching } from '../../etcd/backup-store/backup-fetcher.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { responseTimeoutMs } from '../../etcd/client/capture-result.js';
 import { readPeerTls } from '../../etcd/client/peer-port.js';
+import { findChosenKey } from '../../etcd/connect/discovery/chosen-member.js';
 import { findMember } from '../../etcd/connect/discovery/discover.js';
 import { listContainerMembers } from '../../etcd/connect/discovery/running/list-instances.js';
+import { findLocalCluster } from '../../etcd/connect/discovery/running/local-clusters.js';
 import { sharesUrl } from '../../etcd/connect/members/member-urls.js';
 import { listConfigured } from '../../etcd/connect/members/merge-members.js';
-import { readKnownMembers } from '../../etcd/connect/members/read-members.js';
+import { readHostData, readKnownMembers } from '../../etcd/connect/members/read-members.js';
+import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import { distributionOf } from '../../etcd/distributions/registry.js';
 import { readClusterBeforeRescue } from '../../etcd/files/kept-data.js';
@@ -19,12 +22,14 @@ import type { MemberIdentity } from '../../etcd/identity/compare-members.js';
 import { readRescues } from '../../etcd/identity/rescue-record.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { type HostFiles, openHost } from '../../host/host-files.js';
+import { findValue } from '../../host/probe-result.js';
 import { message } from '../../messages/message.js';
 import { probeCluster, type ReadHost } from '../../triage/probe.js';
+import { isActive } from '../plans/data-users.js';
 import type { PlanHost } from '../plans/effects/host/context.js';
 import { distributionAdvice } from '../recovery/steps.js';
 import { nameClaimant } from './cluster-claim.js';
-import { isDatabaseLocked } from './data-in-use.js';
+import { isDatabaseLocked, isDataInUse } from './data-in-use.js';
 import { RescueError } from './errors.js';
 import {
   findConfiguredMember,
@@ -208,7 +213,7 @@ export async function probeSituation(
   known: readonly CandidateMember[],
   ports: RescuePorts,
 ): Promise<Situation> {
-  const { name, peerUrls, etcd, stored, directories } = member;
+  const { name, peerUrls, etcd, stored } = member;
   const configured: KnownMember = {
     id: stored?.memberId,
     name,
@@ -227,11 +232,12 @@ export async function probeSituation(
   };
   const host = openHost(ports.environment);
   const probePorts = { ...ports, peerTls: await readPeerTls(host, etcd) };
+  const neighbours = await listNeighbours(host);
   const probeOther = async (each: CandidateMember): Promise<readonly ProbedMember[]> => {
     if (each.isHint === true && !(await isStillThere(each, probePorts))) {
       return [];
     }
-    const probed = await probeMember(each, false, probePorts);
+    const probed = await addLocalFacts(await probeMember(each, false, probePorts), neighbours, host);
     if (probed.claimant !== nameClaimant(member)) {
       return [probed];
     }
@@ -250,8 +256,29 @@ export async function probeSituation(
       host,
       responseTimeoutMs(ports.client),
     ),
-    isInUse: isRunning(own) || (await isDatabaseLocked(directories)),
+    isInUse: isRunning(own) || (await isDataInUse(member, host)),
   };
+}
+
+/** Lists the local members of this cluster, if the command has chosen one of them. */
+async function listNeighbours(host: HostFiles): Promise<readonly HostEtcd[]> {
+  const key = findChosenKey();
+  return key === undefined ? [] : (await findLocalCluster(host, key)).slice(1);
+}
+
+/** The files of a local member say what it does not report. */
+async function addLocalFacts(
+  probed: ProbedMember,
+  neighbours: readonly HostEtcd[],
+  host: HostFiles,
+): Promise<ProbedMember> {
+  const local = neighbours.find(({ peerUrls }) => sharesUrl(peerUrls, probed.member.peerUrls));
+  if (local === undefined) {
+    return probed;
+  }
+  const revision = probed.revision ?? findValue(await readHostData(host, local))?.revision;
+  // A container in a restart loop can form a quorum in any round.
+  return { ...probed, local, revision, port: isActive(local) ? 'open' : probed.port };
 }
 
 /** After a move, the data lists a member at its old address, and the configuration at its new address. */

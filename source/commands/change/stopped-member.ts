@@ -1,11 +1,19 @@
 /** The flags and the connection that `rescue` and `rejoin` share. */
 
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { shellWord } from '../../../node-core/shared/shell-word.js';
+import { onMember } from '../../actions/repair/local-members.js';
 import { findConfiguredMember, type MemberOptions } from '../../actions/rescue/local-member.js';
+import { findNamedMember } from '../../actions/rescue/named-member.js';
 import { locateMember, type RescuePorts } from '../../actions/rescue/situation.js';
+import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { refuseSqlStore } from '../../etcd/client/capabilities.js';
 import { ConnectionError } from '../../etcd/connect/connection-error.js';
+import { findChosenKey } from '../../etcd/connect/discovery/chosen-member.js';
 import { localConnection } from '../../etcd/connect/options.js';
+import { type HostEtcd, keyOf } from '../../etcd/distributions/installation.js';
+import { selectMember } from '../../etcd/distributions/printed-steps.js';
 import { openHost } from '../../host/host-files.js';
 import { fetcherOf } from '../shared/backup-fetcher.js';
 import { type FlagSpec, type Invocation, parseTextFlag } from '../shared/command.js';
@@ -52,11 +60,43 @@ export type MemberConnection = Pick<
   'options' | 'commandFlags' | 'readHost' | 'registryRoot'
 >;
 
+/** Runs `use` with the member of `--data-dir` as this host's member. */
+export async function withMemberClient<T>(
+  invocation: Invocation,
+  use: (client: EtcdClient, connection: MemberConnection) => Promise<T>,
+): Promise<T> {
+  const directory = parseTextFlag(invocation.flags, 'data-dir');
+  // A repair has chosen the member already.
+  if (findChosenKey() !== undefined) {
+    return connectAndUse(invocation, use);
+  }
+  if (directory !== undefined) {
+    const named = await findNamedMember(openHost(invocation.io.env), directory);
+    return onMember(named?.key, () => connectAndUse(invocation, use));
+  }
+  return connectAndUse(invocation, async (client, connection) => {
+    refuseSeveralMembers((await connection.readHost?.())?.installations ?? []);
+    return use(client, connection);
+  });
+}
+
+/** @throws ExpectedError, because the first member that discovery finds is usually a healthy member */
+function refuseSeveralMembers(members: readonly HostEtcd[]): void {
+  if (members.length > 1) {
+    const lines = members.map((etcd) =>
+      safeText(
+        `  ${etcd.name ?? 'default'} (${keyOf(etcd)}): ${selectMember(etcd).map(shellWord).join(' ')}`,
+      ),
+    );
+    throw new ExpectedError(['this host runs several members, so name one:', ...lines].join('\n'));
+  }
+}
+
 /**
  * Connects as other commands do. Where this host offers no connection, as when its client certificates have expired, the
  * members in the data are probed without one.
  */
-export async function withMemberClient<T>(
+async function connectAndUse<T>(
   invocation: Invocation,
   use: (client: EtcdClient, connection: MemberConnection) => Promise<T>,
 ): Promise<T> {

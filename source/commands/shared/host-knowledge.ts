@@ -44,7 +44,10 @@ export function addHostKnowledge(
         ...found,
         installations,
         sqlStore: await readSqlStore(host, sqlStore, options.endpoints),
-        repair: await observe(journalGap, readUnfinishedRepair(io.env)),
+        repair: await observe(
+          journalGap,
+          readUnfinishedRepair(io.env, found.members ?? (found.etcd === undefined ? [] : [found.etcd])),
+        ),
         ...createHostProbes(host, { ...ports, environment: io.env, options, nowMs: io.now }),
       };
     },

@@ -20,7 +20,11 @@ export function listStartCommands(
   return builders[etcd.parkedManifest === undefined ? state : 'stopped']().map(toCommand);
 }
 
+/** The arguments by which `repair`, `rescue` and `rejoin` choose this member among the local members. */
+export const selectMember = ({ dataDirectory }: Pick<HostEtcd, 'dataDirectory'>): readonly string[] =>
+  dataDirectory === undefined ? [] : ['--data-dir', dataDirectory];
+
 export function createRescueCommand(etcd: HostEtcd | undefined, ...args: readonly string[]): TypedCommand {
-  const data = distributionOf(etcd?.installation).isContainer ? etcd?.dataDirectory : undefined;
-  return onExamined('rescue', ...args, ...(data === undefined ? [] : ['--data-dir', data]));
+  const isContainer = etcd !== undefined && distributionOf(etcd.installation).isContainer;
+  return onExamined('rescue', ...args, ...(isContainer ? selectMember(etcd) : []));
 }

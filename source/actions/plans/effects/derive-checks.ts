@@ -11,6 +11,7 @@ import {
   findRespondingMembers,
   findVoters,
 } from '../../../triage/evidence/cluster/responding-members.js';
+import { findHostEtcd, findViewByKey } from '../../../triage/evidence/host/own-member.js';
 import type { MetricsReader } from '../../../triage/probe.js';
 import { checkDisarm } from '../disarm-plan.js';
 import { checkDiskSpace } from '../disk-checks.js';
@@ -68,6 +69,7 @@ interface EffectChecks<Effect> {
 type EffectOf<Kind> = StepEffect & { readonly kind: Kind };
 
 const loadManifestChecks = () => import('./host/manifests.js');
+const loadContainerChecks = () => import('./host/container.js');
 
 const effectChecks: { readonly [Kind in StepEffect['kind']]: EffectChecks<EffectOf<Kind>> } = {
   'writes-keys': { state: (_, evidence) => checkWrite(evidence, false), harm: checkKeys },
@@ -144,10 +146,21 @@ const effectChecks: { readonly [Kind in StepEffect['kind']]: EffectChecks<Effect
       ...(await (await import('./host/open-data.js')).checkOpenData(context)),
     ],
   },
-  'starts-member': { host: async (_, context) => (await import('./host/start.js')).checkStart(context) },
-  'replaces-data': {
-    host: async (effect, context) => (await import('./host/new-data.js')).checkNewData(effect, context),
+  'starts-member': {
+    host: async (_, context) => [
+      ...(await (await import('./host/start.js')).checkStart(context)),
+      ...(await import('./host/other-history.js')).checkHistory(context),
+      ...(await (await loadContainerChecks()).checkDataUsers(context)),
+    ],
   },
+  'replaces-data': {
+    host: async (effect, context) => [
+      ...(await (await import('./host/new-data.js')).checkNewData(effect, context)),
+      ...(await (await loadContainerChecks()).checkDataUsers(context)),
+    ],
+  },
+  'controls-container': { host: async (...args) => (await loadContainerChecks()).checkControl(...args) },
+  'on-other-member': { host: checkOtherMember },
   'changes-address': {
     host: async (effect, context) => (await import('./host/address.js')).checkAddressChange(effect, context),
   },
@@ -159,6 +172,23 @@ const effectChecks: { readonly [Kind in StepEffect['kind']]: EffectChecks<Effect
 
 const findChecks = <Kind extends StepEffect['kind']>(kind: Kind): EffectChecks<EffectOf<Kind>> =>
   effectChecks[kind];
+
+/** The first effect on a member gets the checks of all effects on it, because these depend on each other. */
+async function checkOtherMember(effect: EffectOf<'on-other-member'>, context: HostContext): Promise<Checks> {
+  const { member } = effect;
+  const all = context.effects.flatMap((each) =>
+    each.kind === effect.kind && each.member === member ? each : [],
+  );
+  if (JSON.stringify(all[0]) !== JSON.stringify(effect)) {
+    return [];
+  }
+  const cluster = context.cluster && findViewByKey(context.cluster, member);
+  if (cluster === undefined) {
+    return [failCheck(safeText(`${member} is no longer a member on this host`))];
+  }
+  const effects = all.flatMap((each) => each.effects);
+  return deriveHostChecks({ ...context, cluster, etcd: findHostEtcd(cluster), effects });
+}
 
 const refuseLeader = (name: string | undefined): Checks =>
   name === undefined ? [] : [failCheck(`${name} is the leader now: plan again`)];

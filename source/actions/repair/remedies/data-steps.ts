@@ -14,10 +14,12 @@ import { hostCommand, onExamined, onOtherHost, type TypedCommand } from '../../.
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { findDownMember } from '../../../triage/evidence/host/down-member.js';
 import { findHostEtcd, findLocal, findMemberOnHost } from '../../../triage/evidence/host/own-member.js';
+import { nameOwn } from '../../../triage/evidence/host/shared-host.js';
 import type { StartCause } from '../../../triage/evidence/start/cause.js';
 import type { CauseId } from '../../../triage/evidence/start/cause-ids.js';
 import type { Finding } from '../../../triage/result/finding.js';
 import { findMountFault } from '../../../triage/single-rules.js';
+import { selectOwnMember } from '../local-members.js';
 import { type Condition, type Refusal, type RemedyContext, type RemedyStep, refuse } from '../remedy.js';
 
 /** Undefined unless this host has a member whose data directory is known, and that `repair` can stop and start. */
@@ -64,7 +66,7 @@ export function refuseOtherFault(evidence: ClusterEvidence, etcd: HostEtcd): Ref
   return title === undefined
     ? undefined
     : refuse(
-        `the data is not replaced while this host has another fault: ${title}`,
+        `the data is not replaced while ${nameOwn(evidence, 'this host')} has another fault: ${title}`,
         'Here: correct that fault first, then run the same repair again',
       );
 }
@@ -82,7 +84,11 @@ export async function swapData(
   const listed = { clusterId: evidence.clusterId ?? 0n, memberId: findMemberOnHost(evidence)?.id ?? 0n };
   const { clusterId, memberId } = (await readIds(host, etcd)) ?? listed;
   const doneIf = { kind: 'data-replaced', clusterId: hexId(clusterId), memberId: hexId(memberId) } as const;
-  const command = onExamined(...words, ...(choices.allowsOtherCluster ? ['--allow-other-cluster'] : []));
+  const command = onExamined(
+    ...words,
+    ...(choices.allowsOtherCluster ? ['--allow-other-cluster'] : []),
+    ...selectOwnMember(evidence),
+  );
   return [...supervisorOf(etcd).stop(), { text, command, doneIf, ...(effects && { effects }) }];
 }
 

@@ -5,6 +5,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
+import type { RemedyStep } from '../../../etcd/distributions/steps/remedy-step.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import { describeWrongClusterRisk } from '../../../triage/advise.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
@@ -18,7 +19,12 @@ import {
   listRejoinFlags,
   needsClusterData,
 } from '../../../triage/evidence/host/down-member.js';
-import { findMemberOnHost, findServingOnHost } from '../../../triage/evidence/host/own-member.js';
+import {
+  findLocalOf,
+  findMemberOnHost,
+  findServingOnHost,
+} from '../../../triage/evidence/host/own-member.js';
+import { nameOwn } from '../../../triage/evidence/host/shared-host.js';
 import { findPeerTable, listReachedMembers } from '../../../triage/evidence/peers/answers.js';
 import type { ClusterSide } from '../../../triage/evidence/split-brain/evidence.js';
 import {
@@ -29,6 +35,7 @@ import {
   nameSide,
 } from '../../../triage/evidence/split-brain/sides.js';
 import { describeJoinObstacle, listWorkingVoters } from '../../../triage/evidence/start/member-list.js';
+import { listLocalEtcds, nameOwnData, nameOwnMember } from '../local-members.js';
 import { type FindRemedy, type Refusal, type Remedy, type RemedyContext, refuse } from '../remedy.js';
 import {
   buildJoinCommand,
@@ -94,7 +101,7 @@ function refuseEmptyCluster(evidence: ClusterEvidence, etcd: HostEtcd, peerUrl: 
   const named = listSides(evidence).find((side) => runsAt(side, [peerUrl]));
   return named !== undefined && isWithoutData(evidence, named)
     ? refuse(
-        `${nameSide(named)} started without the data of the cluster, so this host’s member does not join it`,
+        `${nameSide(named)} started without the data of the cluster, so ${nameOwnMember(evidence)} does not join it`,
         `On the host of ${nameSide(named)}: join this cluster instead`,
         [buildJoinCommand(etcd.peerUrls[0] ?? 'PEER_URL')],
       )
@@ -104,11 +111,11 @@ function refuseEmptyCluster(evidence: ClusterEvidence, etcd: HostEtcd, peerUrl: 
 /** This host's data may have writes that the other cluster lacks, so only the operator can give it up. */
 function offerSideChoices(evidence: ClusterEvidence, etcd: HostEtcd): Refusal | undefined {
   const compare = {
-    text: 'Here: compare the data of both sides, and see how to keep the data of this host',
+    text: `Here: compare the data of both sides, and see how to keep ${nameOwnData(evidence)}`,
     commands: [onExamined('recover')],
   };
   const offer = (name: string, peerUrl = 'PEER_URL') => ({
-    text: `Here: give up the data of this host, and join ${name}`,
+    text: `Here: give up ${nameOwnData(evidence)}, and join ${name}`,
     commands: [onExamined('repair', '--join', peerUrl)],
   });
   const down = findDownMember(evidence);
@@ -117,7 +124,7 @@ function offerSideChoices(evidence: ClusterEvidence, etcd: HostEtcd): Refusal | 
     const [first] = findRespondingMembers(evidence).filter(({ member }) => !member.isLearner);
     const doubt = describeWrongClusterRisk(evidence);
     return {
-      reason: `${describeData(evidence, down)}. This host may have writes that the cluster lacks${doubt === undefined ? '' : `. ${doubt}`}`,
+      reason: `${describeData(evidence, down)}. ${nameOwn(evidence, 'This host')} may have writes that the cluster lacks${doubt === undefined ? '' : `. ${doubt}`}`,
       options: [compare, offer('the cluster that responds', first?.member.peerUrls[0])],
       isDecided: down.data === 'other-cluster' && doubt === undefined && listSides(evidence).length === 0,
     };
@@ -166,47 +173,26 @@ async function planJoin(context: RemedyContext, etcd: HostEtcd): Promise<Remedy 
   const obstacle = isTested ? describeJoinObstacle(evidence) : undefined;
   if (obstacle !== undefined) {
     return refuse(
-      `this host’s member cannot join, because ${obstacle}`,
+      `${nameOwnMember(evidence)} cannot join, because ${obstacle}`,
       'Here: see where the path is broken, and correct that first',
       [onExamined('triage', '--all')],
     );
   }
   const name = safeText(etcd.name ?? 'this host’s member');
-  const [peerUrl = name] = [...etcd.peerUrls, ...(findMemberOnHost(evidence)?.peerUrls ?? [])];
-  const rejoin = [
-    'rejoin',
-    ...(joinUrl === undefined ? listRejoinFlags(findDownMember(evidence)) : [joinUrl, '--accept-loss']),
-  ];
-  const mayBeRetired = joinUrl === undefined && isRemoved(findDownMember(evidence));
-  const effects = mayBeRetired ? ([{ kind: 'readmits-member' }] as const) : undefined;
-  const until = { kind: 'member-responds' } as const;
   const ownSide = listSides(evidence).find((side) => runsAt(side, etcd.peerUrls));
+  // Without --data-dir, the same plan joins the other local members.
+  const joined = choices.dataDirectory === undefined ? listLocalEtcds(evidence) : [];
+  const joinedUrls = [etcd, ...joined].flatMap(({ peerUrls }) => peerUrls);
   const left = listNames({
-    running: ownSide?.running.filter((each) => !sharesUrl([each.peerUrl], etcd.peerUrls)) ?? [],
+    running: ownSide?.running.filter((each) => !sharesUrl([each.peerUrl], joinedUrls)) ?? [],
   });
-  const { before, after } =
-    joinUrl === undefined
-      ? { before: [], after: supervisorOf(etcd).start(until) }
-      : await restartWithControlPlane(context, etcd, until);
   return {
     title: `Join ${name} to the cluster${joinUrl === undefined ? ' again' : ` at ${safeText(joinUrl)}`}`,
-    steps: [
-      ...before,
-      ...(await swapData(
-        context,
-        etcd,
-        `Add ${name} as a learner, and move its old data aside`,
-        rejoin,
-        effects,
-      )),
-      ...after,
-      {
-        text: `Promote ${name} once it has caught up`,
-        command: onExamined('member', 'promote', peerUrl, '--wait'),
-        until: { kind: 'member-serves' },
-      },
-    ],
-    cautions: [describePaths(evidence, isTested ? working : [])],
+    steps: await listJoinSteps(context, etcd),
+    cautions:
+      working.length > 0 && working.every((each) => findLocalOf(evidence, each))
+        ? []
+        : [describePaths(evidence, isTested ? working : [])],
     afterwards:
       joinUrl === undefined || left.length === 0
         ? []
@@ -217,4 +203,40 @@ async function planJoin(context: RemedyContext, etcd: HostEtcd): Promise<Remedy 
             },
           ],
   };
+}
+
+export async function listJoinSteps(context: RemedyContext, etcd: HostEtcd): Promise<readonly RemedyStep[]> {
+  const {
+    etcd: evidence,
+    choices: { joinUrl },
+  } = context;
+  const name = safeText(etcd.name ?? 'this host’s member');
+  const [peerUrl = name] = [...etcd.peerUrls, ...(findMemberOnHost(evidence)?.peerUrls ?? [])];
+  const rejoin = [
+    'rejoin',
+    ...(joinUrl === undefined ? listRejoinFlags(findDownMember(evidence)) : [joinUrl, '--accept-loss']),
+  ];
+  const mayBeRetired = joinUrl === undefined && isRemoved(findDownMember(evidence));
+  const effects = mayBeRetired ? ([{ kind: 'readmits-member' }] as const) : undefined;
+  const until = { kind: 'member-responds' } as const;
+  const { before, after } =
+    joinUrl === undefined
+      ? { before: [], after: supervisorOf(etcd).start(until) }
+      : await restartWithControlPlane(context, etcd, until);
+  return [
+    ...before,
+    ...(await swapData(
+      context,
+      etcd,
+      `Add ${name} as a learner, and move its old data aside`,
+      rejoin,
+      effects,
+    )),
+    ...after,
+    {
+      text: `Promote ${name} once it has caught up`,
+      command: onExamined('member', 'promote', peerUrl, '--wait'),
+      until: { kind: 'member-serves' },
+    },
+  ];
 }

@@ -1,10 +1,14 @@
 /** Makes this host's member a new cluster, from its own data or from a backup. */
 
 import { formatList } from '../../../base/text/format-list.js';
+import { compareNaturally } from '../../../base/text/natural-order.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { capitalize } from '../../../base/text/sentence.js';
 import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { keyOf } from '../../../etcd/distributions/installation.js';
+import { supervisorOf } from '../../../etcd/distributions/registry.js';
+import { toCommand } from '../../../etcd/distributions/steps/remedy-step.js';
 import { editProse, message } from '../../../messages/message.js';
 import { placeSettings } from '../../../messages/render.js';
 import { onExamined, onOtherHost, onThisHost } from '../../../messages/typed-command.js';
@@ -23,6 +27,7 @@ import {
   listRequiredUnstartedVoters,
 } from '../../../triage/evidence/cluster/quorum.js';
 import { isRunning, memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
+import { describeLocalData } from '../../../triage/evidence/data-directories/local-data.js';
 import {
   type DownMember,
   findDownMember,
@@ -31,15 +36,34 @@ import {
   isDamaged,
   isListComplete,
 } from '../../../triage/evidence/host/down-member.js';
-import { findLocal, findMemberOnHost, findServingOnHost } from '../../../triage/evidence/host/own-member.js';
+import {
+  findLocal,
+  findLocalOf,
+  findMemberOnHost,
+  findServingOnHost,
+  hasSeveralLocal,
+  listLocalViews,
+} from '../../../triage/evidence/host/own-member.js';
 import {
   isLoopbackSetting,
   listBrokenPaths,
   listBrokenVoterPaths,
 } from '../../../triage/evidence/peers/broken-paths.js';
+import { hasRivalQuorum } from '../../../triage/evidence/split-brain/rival-quorum.js';
 import { needsReplacementData } from '../../../triage/evidence/start/cause.js';
 import { awaitsFirstStart, describeDataElsewhere } from '../../../triage/evidence/start/start-doubt.js';
+import { noChoices } from '../choices.js';
 import { readJournal } from '../journal.js';
+import {
+  listLocalEtcds,
+  listOtherViews,
+  nameOwnData,
+  nameOwnMember,
+  nameUnit,
+  selectOwnMember,
+  toOtherMember,
+  toSequel,
+} from '../local-members.js';
 import {
   type FindRemedy,
   type Refusal,
@@ -56,6 +80,7 @@ import {
   restartWithControlPlane,
   swapData,
 } from './data-steps.js';
+import { listJoinSteps } from './member.js';
 
 export const findNewClusterRemedy: FindRemedy = (finding, context) => {
   const { etcd: evidence, choices } = context;
@@ -112,7 +137,35 @@ function offerDataChoices(evidence: ClusterEvidence): Refusal | undefined {
       [onThisHost('repair', '--user=root')],
     );
   }
-  const silent = listOthers(evidence).filter((each) => !isRunning(each));
+  const salvage = isDamaged(down) ? ', as far as it can be salvaged' : '';
+  const newCluster = {
+    text: isOnlyCopy
+      ? 'Here: continue with what can be salvaged. The plan shows what comes back, and the damaged files are kept'
+      : `Here, only if the other members are lost permanently and none has newer data: continue ${hasSeveralLocal(evidence) ? '' : 'alone '}with ${nameOwnData(evidence)}${salvage}. The last writes may be missing`,
+    commands: [
+      onExamined('repair', '--new-cluster', ...(hasSeveralLocal(evidence) ? selectOwnMember(evidence) : [])),
+    ],
+  };
+  const backup = {
+    text: 'Here: go back to a backup. All later writes are lost',
+    commands: [onExamined('repair', '--from', 'BACKUP')],
+  };
+  const others = isOnlyCopy ? [] : offerOtherStarts(evidence);
+  const cluster = isOnlyCopy ? 'it is the only voting member' : 'no quorum responds';
+  if (down?.data === 'empty') {
+    return describeEmptyChoices(evidence, down, { reason: cluster, options: [...others, backup] });
+  }
+  return {
+    reason: isUnusable
+      ? `${nameOwnMember(evidence)} cannot start on its data, and ${cluster}`
+      : 'the quorum is lost, and this host alone cannot bring it back',
+    options: [...others, newCluster, backup],
+  };
+}
+
+function offerOtherStarts(evidence: ClusterEvidence): Refusal['options'] {
+  const remote = listOthers(evidence).filter((each) => findLocalOf(evidence, each) === undefined);
+  const silent = remote.filter((each) => !isRunning(each));
   const anyHost = `each other host of the cluster${silent.length === 0 ? ', if there is any' : ''}`;
   const start = {
     text: `On ${isListComplete(evidence) && silent.length > 0 ? nameHosts(silent) : anyHost}: start the member, if its data still exists. Nothing is lost then`,
@@ -130,28 +183,9 @@ function offerDataChoices(evidence: ClusterEvidence): Refusal | undefined {
           ),
           commands: [],
         };
-  const salvage = isDamaged(down) ? ', as far as it can be salvaged' : '';
-  const newCluster = {
-    text: isOnlyCopy
-      ? 'Here: continue with what can be salvaged. The plan shows what comes back, and the damaged files are kept'
-      : `Here, only if the other members are lost permanently and none has newer data: continue alone with the data of this host${salvage}. The last writes may be missing`,
-    commands: [onExamined('repair', '--new-cluster')],
-  };
-  const backup = {
-    text: 'Here: go back to a backup. All later writes are lost',
-    commands: [onExamined('repair', '--from', 'BACKUP')],
-  };
-  const others = isOnlyCopy ? [] : [first];
-  const cluster = isOnlyCopy ? 'it is the only voting member' : 'no quorum responds';
-  if (down?.data === 'empty') {
-    return describeEmptyChoices(evidence, down, { reason: cluster, options: [...others, backup] });
-  }
-  return {
-    reason: isUnusable
-      ? `this host’s member cannot start on its data, and ${cluster}`
-      : 'the quorum is lost, and this host alone cannot bring it back',
-    options: [...others, newCluster, backup],
-  };
+  const isAllLocal =
+    hasSeveralLocal(evidence) && isListComplete(evidence) && remote.length + awaited.length === 0;
+  return isAllLocal ? [] : [first];
 }
 
 function describeEmptyChoices(
@@ -167,7 +201,7 @@ function describeEmptyChoices(
   }));
   const firstStart = start === undefined ? [] : [{ text: message`Here, ${start}`, commands: [] }];
   return {
-    reason: `this host’s member has no data, and ${reason}${doubt}`,
+    reason: `${nameOwnMember(evidence)} has no data, and ${reason}${doubt}`,
     options: [...elsewhere, ...options, ...firstStart],
   };
 }
@@ -194,7 +228,7 @@ function refuseSecondCluster({ etcd: evidence, choices }: RemedyContext): Refusa
         );
   }
   if (choices.backup === undefined) {
-    return refuse('a quorum works, so no new cluster is needed', 'Here: repair what is left');
+    return refuseWithQuorum(evidence);
   }
   const own = findServingOnHost(evidence);
   return own === undefined || own.isLearner
@@ -205,28 +239,74 @@ function refuseSecondCluster({ etcd: evidence, choices }: RemedyContext): Refusa
     : undefined;
 }
 
+/** Local members that began again are a quorum too, and only the operator may stop a cluster that takes writes. */
+function refuseWithQuorum(evidence: ClusterEvidence): Refusal {
+  const views = listLocalViews(evidence);
+  const kept = hasSeveralLocal(evidence) ? [evidence, ...views].find(hasRivalQuorum) : undefined;
+  if (kept === undefined) {
+    return refuse('a quorum works, so no new cluster is needed', 'Here: repair what is left');
+  }
+  const stops = listOtherViews(kept).flatMap((view) =>
+    supervisorOf(findLocal(view)?.etcd).stop().map(toCommand),
+  );
+  return refuse(
+    `a quorum works without ${nameOwnData(kept)}, and there must never be two clusters`,
+    `Here, only to give up the writes of that quorum: stop its members, and continue with ${nameOwnData(kept)}`,
+    [...stops, onExamined('repair', '--new-cluster', ...selectOwnMember(kept))],
+  );
+}
+
+/**
+ * Lists the other local members that the plan stops and joins. A member that the cluster has retired stays as it is.
+ * @param formerUrls the peer URLs of the members that are listed, or that an unfinished restore has removed
+ */
+const listFollowers = (evidence: ClusterEvidence, formerUrls: readonly string[]) =>
+  listOtherViews(evidence)
+    .flatMap((view) => {
+      const etcd = findReplaceableEtcd(view);
+      const isFormer =
+        !isListComplete(evidence) ||
+        sharesUrl(etcd?.peerUrls ?? [], formerUrls) ||
+        hasOtherClusterId(view, evidence);
+      return etcd !== undefined && isFormer ? { view, etcd, fault: refuseOtherFault(view, etcd) } : [];
+    })
+    .toSorted((one, other) => compareNaturally(keyOf(one.etcd), keyOf(other.etcd)));
+
+const hasOtherClusterId = (one: ClusterEvidence, other: ClusterEvidence): boolean =>
+  describeLocalData(one)?.clusterId !== describeLocalData(other)?.clusterId;
+
 async function planNewCluster(context: RemedyContext, etcd: HostEtcd): Promise<Remedy> {
   const { etcd: evidence, choices } = context;
   const { backup, identity, rescueArguments = [] } = choices;
   const name = safeText(etcd.name ?? 'this host’s member');
   const others = listOthers(evidence);
   // An interrupted restore may have removed members, which the cluster then does not list any more.
-  const earlier = (await readJournal(context.environment))?.remedy;
+  const earlier = (await readJournal(context.environment, listLocalEtcds(evidence)))?.remedy;
   const removed = (earlier?.removedMembers ?? []).filter(
     ({ peerUrls }) => !others.some((each) => sharesUrl(each.peerUrls, peerUrls)),
   );
-  const otherNames = [...removed.map((each) => safeText(each.name)), ...others.map(memberLabel)];
+  const followers = listFollowers(
+    evidence,
+    [...removed, ...others].flatMap(({ peerUrls }) => peerUrls),
+  );
+  const joined = followers.filter(({ fault }) => fault === undefined);
+  const isLeft = ({ peerUrls }: Pick<HostEtcd, 'peerUrls'>) =>
+    !joined.some((each) => sharesUrl(each.etcd.peerUrls, peerUrls));
+  const otherNames = [
+    ...removed.filter(isLeft).map((each) => safeText(each.name)),
+    ...others.filter(isLeft).map(memberLabel),
+  ];
   const leaving = hasQuorum(evidence) ? others : [];
   const [peerUrl = 'PEER_URL'] = [...etcd.peerUrls, ...(findMemberOnHost(evidence)?.peerUrls ?? [])];
   const isOnlyMember = otherNames.length === 0 && isListComplete(evidence);
-  const text = `Build a new cluster from ${backup === undefined ? 'the data of this host' : 'the backup'}, and move the old data aside`;
+  const text = `Build a new cluster from ${backup === undefined ? nameOwnData(evidence) : 'the backup'}, and move the old data aside`;
   const rescue = [
     'rescue',
     ...(backup === undefined ? [] : [backup]),
     ...(identity === undefined ? [] : ['--identity', identity]),
     ...rescueArguments,
   ];
-  const joining = {
+  const elsewhere = {
     text:
       otherNames.length === 0
         ? 'On each other host of the cluster, if there is any, one host at a time: join the new cluster'
@@ -234,19 +314,45 @@ async function planNewCluster(context: RemedyContext, etcd: HostEtcd): Promise<R
     commands: [buildJoinCommand(peerUrl)],
   };
   const { before, after, clients } = await restartWithControlPlane(context, etcd, { kind: 'member-serves' });
+  const stops = followers.flatMap(({ view, etcd: other }) =>
+    nameUnit(supervisorOf(other).stop(), view).map((step) => toOtherMember(step, keyOf(other))),
+  );
+  // The cluster at this URL is the cluster that the plan builds, whatever data the members had.
+  const joining = { ...noChoices, joinUrl: peerUrl, allowsOtherCluster: true };
+  const sequels = await Promise.all(
+    joined.map(async ({ view, etcd: other }) =>
+      toSequel(view, await listJoinSteps({ ...context, etcd: view, choices: joining }, other)),
+    ),
+  );
+  const title =
+    backup === undefined
+      ? `Continue with ${name} as a new cluster`
+      : `Restore ${safeText(backup)} on ${name}`;
+  const joinedNames = formatList(joined.map(({ view }) => nameOwnMember(view)));
+  const waiting = leaving.filter(isLeft);
   return {
-    title:
-      backup === undefined
-        ? `Continue with ${name} as a new cluster`
-        : `Restore ${safeText(backup)} on ${name}`,
-    steps: [...removeMembers(leaving), ...before, ...(await swapData(context, etcd, text, rescue)), ...after],
+    title: joined.length === 0 ? title : `${title}, and join ${joinedNames}`,
+    steps: [
+      ...removeMembers(leaving),
+      ...stops,
+      ...before,
+      ...(await swapData(context, etcd, text, rescue)),
+      ...after,
+    ],
+    ...(sequels.length > 0 && { sequels }),
     cautions: [
+      ...(joined.length === 0 || backup !== undefined
+        ? []
+        : [`The new cluster lacks the writes that only the data of ${joinedNames} has.`]),
+      ...followers.flatMap(({ view, fault }) =>
+        fault ? `${nameOwnMember(view)} stays stopped, because ${fault.reason}.` : [],
+      ),
       ...(backup === undefined ? [] : ['All writes after the backup are lost.']),
       ...describeDataElsewhere(evidence, findDownMember(evidence)).map((text) => `${capitalize(text)}.`),
-      ...(leaving.length === 0
+      ...(waiting.length === 0
         ? []
         : [
-            `etcd stops on ${nameHosts(leaving)} until you have run one command there, so that two clusters never take writes.`,
+            `etcd stops on ${nameHosts(waiting)} until you have run one command there, so that two clusters never take writes.`,
             'The old data of this host keeps every write. After an undo, the other members need --join, too.',
           ]),
       `Restart each client that caches data and does not reload it when its watch fails. Of the clients, repair restarts ${clients === undefined ? 'none' : `only ${clients} of this host`}.`,
@@ -255,7 +361,7 @@ async function planNewCluster(context: RemedyContext, etcd: HostEtcd): Promise<R
       ...removed,
       ...leaving.filter(isRunning).map((member) => ({ name: member.name, peerUrls: member.peerUrls })),
     ],
-    afterwards: isOnlyMember ? [] : [joining],
+    afterwards: isOnlyMember ? [] : [elsewhere],
   };
 }
 

@@ -6,9 +6,9 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { enableUnit } from '../../../etcd/distributions/supervisors/unit.js';
 import { isUnitDisabled } from '../../../host/units.js';
-import { onOtherHost } from '../../../messages/typed-command.js';
+import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import { adviseOnCause, listBalancerSteps } from '../../../triage/advise.js';
-import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { hasQuorum } from '../../../triage/evidence/cluster/quorum.js';
 import {
   findVoters,
@@ -22,15 +22,22 @@ import {
   hasCompetingCluster,
   nameOf,
 } from '../../../triage/evidence/host/down-member.js';
-import { findHostEtcd } from '../../../triage/evidence/host/own-member.js';
+import {
+  findHostEtcd,
+  findLocalOf,
+  findMemberOnHost,
+  findViewByKey,
+} from '../../../triage/evidence/host/own-member.js';
 import { listPeerLists } from '../../../triage/evidence/peers/answers.js';
 import { listBrokenVoterPaths } from '../../../triage/evidence/peers/broken-paths.js';
 import { isFrozenOrBlocked, type StartCause } from '../../../triage/evidence/start/cause.js';
 import type { CauseId } from '../../../triage/evidence/start/cause-ids.js';
 import { canJoinByStart } from '../../../triage/evidence/start/start-doubt.js';
 import type { Finding } from '../../../triage/result/finding.js';
+import { explainOtherHistory } from '../../plans/effects/host/other-history.js';
 import { hasChoice } from '../choices.js';
 import type { Condition, FindRemedy, Remedy, RemedyContext, RemedyStep } from '../remedy.js';
+import { type Refusal, refuse } from '../remedy.js';
 import { listServiceCauses } from '../wait-obstacle.js';
 import { createDirectoryOf, restoreManifests } from './manifests.js';
 import { startStoppedUnits } from './units.js';
@@ -111,6 +118,8 @@ const describeSteps = (steps: readonly RemedyStep[]): string =>
 const isFixedByStart = ({ link, cause, rule }: Finding, causes: readonly StartCause[]): boolean =>
   link === 'consensus' || rule === 'host-services' || causes.some(({ id }) => id === cause);
 
+const isPaused = ({ container }: HostEtcd): boolean => container?.state === 'paused';
+
 /** A start must neither fail again, nor create or revive a second cluster. */
 export function canStart(
   evidence: ClusterEvidence,
@@ -121,7 +130,7 @@ export function canStart(
     etcd.forceNewClusterIn === undefined &&
     causes.every((cause) => isCorrectable(cause, etcd) || isTransient(cause)) &&
     // A member that runs may be starting, defragmenting or waiting for a quorum.
-    (!isRunning || causes.some(isFrozenOrBlocked)) &&
+    (!isRunning || isPaused(etcd) || causes.some(isFrozenOrBlocked)) &&
     // A new member also needs its promotion.
     !(member !== undefined && isUnstarted(member)) &&
     isOnlyCluster(evidence)
@@ -161,15 +170,24 @@ async function planStart(
   context: RemedyContext,
   down: DownMember,
   corrected: readonly RemedyStep[],
-): Promise<Remedy | undefined> {
-  const { etcd: evidence, host } = context;
-  const { etcd, member, isRunning } = down;
+): Promise<Remedy | Refusal | undefined> {
+  const { etcd: evidence, host, startedMembers = [] } = context;
+  const reason = explainOtherHistory(evidence);
+  if (reason !== undefined) {
+    return refuse(`${nameOf(down)} is not started, because ${reason}`, 'Here: compare the data', [
+      onExamined('recover'),
+    ]);
+  }
+  const { etcd, member } = down;
+  const isRunning = down.isRunning || isPaused(etcd);
+  const started = startedMembers.map((key) => findMemberOnHost(findViewByKey(evidence, key) ?? evidence));
   const voters = findVoters(evidence);
   const isAdded = down.past === 'added';
   // A voter that has restarted without a quorum responds only at its peer port.
   const waiting = isAdded ? listPeerLists(evidence).flatMap(({ peerUrls }) => peerUrls) : [];
   const silent = voters.filter(
-    (each) => each !== member && !each.status.known && !sharesUrl(each.peerUrls, waiting),
+    (each) =>
+      each !== member && !started.includes(each) && !each.status.known && !sharesUrl(each.peerUrls, waiting),
   );
   // etcd responds only once it has had a quorum.
   const isEnough = hasQuorum(evidence) || voters.length - silent.length >= quorumSize(voters.length);
@@ -181,7 +199,7 @@ async function planStart(
   }
   const restored = await restoreManifests(context);
   const steps = [
-    ...corrected,
+    ...(isPaused(etcd) ? wake(until) : corrected),
     ...(etcdUnit !== undefined && !isRunning && (await isUnitDisabled(host, etcdUnit))
       ? [enableUnit(etcdUnit)]
       : []),
@@ -194,14 +212,16 @@ async function planStart(
       ...steps.map((step, index) => (index === steps.length - 1 ? { ...step, until } : step)),
       ...(isEnough ? startStoppedUnits(context) : []),
     ],
-    afterwards:
-      silent.length === 0
-        ? []
-        : [
-            {
-              text: `On the ${silent.length === 1 ? 'host' : 'hosts'} of ${namesOf(silent)}: repair the member there`,
-              commands: [onOtherHost('repair')],
-            },
-          ],
+    afterwards: adviseOtherHosts(silent.filter((each) => findLocalOf(evidence, each) === undefined)),
   };
 }
+
+const adviseOtherHosts = (silent: readonly MemberEvidence[]): NonNullable<Remedy['afterwards']> =>
+  silent.length === 0
+    ? []
+    : [
+        {
+          text: `On the ${silent.length === 1 ? 'host' : 'hosts'} of ${namesOf(silent)}: repair the member there`,
+          commands: [onOtherHost('repair')],
+        },
+      ];

@@ -33,7 +33,7 @@ export const createRepairCommand = (commands: ProgramCommands): Command => ({
   name: 'repair',
   summary: 'fix the first problem that triage finds on this host',
   description:
-    'Shows one plan, asks once, runs it, and checks the result with triage. It needs root, and works with kubeadm and systemd units. Anything that can lose writes needs one of its flags. After an interruption, the same command continues.',
+    'Shows one plan, asks once, runs it, and checks the result with triage. It needs root, and works with kubeadm, systemd units, Docker and Podman. Anything that can lose writes needs one of its flags. After an interruption, the same command continues.',
   operands: '',
   flags: [
     {
@@ -64,6 +64,13 @@ export const createRepairCommand = (commands: ProgramCommands): Command => ({
       name: 'finish-change',
       type: 'boolean',
       description: "mount the restored data directory that etcd's changed --data-dir names",
+    },
+    {
+      name: 'data-dir',
+      type: 'string',
+      placeholder: 'DIR',
+      description:
+        'on a host with several members: repair the member with this data directory, or continue with its data',
     },
     ...rescueFlags,
     identityFlag,

@@ -1,6 +1,8 @@
 /** Checks the state of this host. Each check reads the files again, because the steps change them. */
 
+import { explainOtherUser, isActive, listOthersOnData } from '../../../actions/plans/data-users.js';
 import { checkFiles } from '../../../actions/repair/file-conditions.js';
+import { onMember } from '../../../actions/repair/local-members.js';
 import type { Condition } from '../../../actions/repair/remedy.js';
 import { isDatabaseLocked } from '../../../actions/rescue/data-in-use.js';
 import { findConfiguredMember } from '../../../actions/rescue/local-member.js';
@@ -33,8 +35,9 @@ export async function checkCondition(condition: Condition, request: ConnectionRe
     case 'data-replaced':
       return checkFiles(condition, host);
     case 'etcd-runs':
+      return (await readActivity(host)) === 'running';
     case 'etcd-stopped':
-      return (await isEtcdRunning(host)) === (condition.kind === 'etcd-runs');
+      return (await onMember(condition.member, () => readActivity(host))) === 'stopped';
     case 'member-responds':
     case 'member-serves':
       return askMember(condition.kind === 'member-serves', host, request);
@@ -45,15 +48,20 @@ export async function checkCondition(condition: Condition, request: ConnectionRe
   }
 }
 
-async function isEtcdRunning(host: HostFiles): Promise<boolean> {
+/** `pending`: a container has no etcd on its data at this moment, but is not stopped. */
+async function readActivity(host: HostFiles): Promise<'running' | 'pending' | 'stopped'> {
   const etcd = await findMember(host);
   const member = await findConfiguredMember(host, etcd, undefined);
-  const [url] = etcd?.clientUrls ?? [];
+  // A container's published port may belong to the runtime's proxy, or to another program by now.
+  const [url] = etcd?.container === undefined ? (etcd?.clientUrls ?? []) : [];
   // A member whose files were deleted holds no lock on a file that exists.
-  return (
+  const isRunning =
     (url !== undefined && (await acceptsConnections(url))) ||
-    (member !== undefined && (await isDatabaseLocked(member.directories)))
-  );
+    (member !== undefined && (await isDatabaseLocked(member.directories)));
+  if (isRunning) {
+    return 'running';
+  }
+  return etcd !== undefined && isActive(etcd) ? 'pending' : 'stopped';
 }
 
 async function askMember(
@@ -61,7 +69,11 @@ async function askMember(
   host: HostFiles,
   request: ConnectionRequest,
 ): Promise<boolean> {
-  const own = (await findMember(host))?.clientUrls ?? [];
+  const etcd = await findMember(host);
+  if (etcd?.container !== undefined && etcd.container.state !== 'running') {
+    return false;
+  }
+  const own = etcd?.clientUrls ?? [];
   const { options } = await findCluster(request);
   const endpoint = options.endpoints.find((url) => own.includes(url)) ?? own[0];
   if (endpoint === undefined || !(await acceptsConnections(endpoint))) {
@@ -118,6 +130,10 @@ export async function findStartObstacle(host: HostFiles): Promise<string | undef
   const etcd = await findMember(host);
   if (etcd?.forceNewClusterIn !== undefined) {
     return 'force-new-cluster is set: remove it first';
+  }
+  const user = etcd?.container && explainOtherUser(etcd, await listOthersOnData(host, etcd));
+  if (user !== undefined) {
+    return user;
   }
   return etcd !== undefined && (await readIds(host, etcd)) !== undefined
     ? undefined

@@ -1,12 +1,13 @@
 /** Ends a repair that was stopped or has failed before its last step was done. */
 
 import type { RunResult } from '../../../actions/plans/run.js';
-import { formatChoices } from '../../../actions/repair/choices.js';
+import { formatArguments } from '../../../actions/repair/choices.js';
 import { type Journal, removeJournal } from '../../../actions/repair/journal.js';
-import { changesMembers, needsChoices } from '../../../actions/repair/resume.js';
+import { actsOnOtherMember, changesMembers, needsChoices } from '../../../actions/repair/resume.js';
 import type { RepairOutcome } from '../../../actions/repair/screen.js';
 import { listBegunSteps } from '../../../actions/repair/start-again.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
+import { selectMember } from '../../../etcd/distributions/printed-steps.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import { printOutcome } from './outcome.js';
 import { describeRunningPrograms } from './running-programs.js';
@@ -25,7 +26,9 @@ const adviseTriage: Advice = {
 function adviseContinuing(journal: Journal): Advice {
   const { remedy, step, choices } = journal;
   // With the flags, a much later run would replace the data a second time.
-  const flags = needsChoices(journal, remedy.steps.slice(step)) ? formatChoices(choices) : [];
+  const flags = needsChoices(journal, remedy.steps.slice(step))
+    ? formatArguments(choices)
+    : selectMember(choices);
   return {
     text: 'The repair is unfinished. To continue it',
     runsHere: 'repair',
@@ -57,9 +60,12 @@ export async function reportInterruption(
   const start = hasFailed ? await startAgain(session, journal, run) : undefined;
   const isStarted = start !== undefined && start.obstacle === undefined;
   // A start does not bring back the members that a restore has removed.
-  const isUndone = isStarted && !listBegunSteps(journal).some(changesMembers) && !journal.earlier?.length;
+  const isUndone =
+    isStarted &&
+    !listBegunSteps(journal).some((each) => changesMembers(each) || actsOnOtherMember(each)) &&
+    !journal.earlier?.length;
   if (isUndone) {
-    await removeJournal(invocation.io.env).catch(() => undefined);
+    await removeJournal(invocation.io.env, journal).catch(() => undefined);
   }
   const next = [
     ...(hasFailed ? [adviseTriage] : []),

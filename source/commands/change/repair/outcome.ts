@@ -5,16 +5,14 @@ import { type FileEdit, nameEdited } from '../../../actions/plans/file-edit.js';
 import type { RunResult } from '../../../actions/plans/run.js';
 import { distributionAdvice } from '../../../actions/recovery/steps.js';
 import { hasChoice } from '../../../actions/repair/choices.js';
-import {
-  type ChosenRemedy,
-  explainNoRemedy,
-  explainNoRepair,
-} from '../../../actions/repair/choose-remedy.js';
+import { explainNoRemedy, explainNoRepair } from '../../../actions/repair/choose-remedy.js';
 import { type EarlierRepair, type Journal, removeJournal } from '../../../actions/repair/journal.js';
 import type { Judgement } from '../../../actions/repair/judge-journal.js';
 import { locateCopy } from '../../../actions/repair/kept-files.js';
+import { focusOn, onMember } from '../../../actions/repair/local-members.js';
 import { explainMissingInput } from '../../../actions/repair/missing-input.js';
-import type { Refusal, RemedyContext } from '../../../actions/repair/remedy.js';
+import { describeObstacle } from '../../../actions/repair/remedies/by-hand.js';
+import type { ChosenRemedy, Refusal, RemedyContext } from '../../../actions/repair/remedy.js';
 import { listEarlierRepairs } from '../../../actions/repair/replace-journal.js';
 import { isEtcdLeftStopped } from '../../../actions/repair/resume.js';
 import type { RepairOutcome } from '../../../actions/repair/screen.js';
@@ -73,7 +71,7 @@ function describeEdit(edit: FileEdit & { readonly copy: string }): readonly stri
 
 /** @returns 0 @throws ExpectedError with the message, unless the outcome is a success */
 export async function printOutcome(
-  { outcome, message, reason, findings, headline, next, result, journal }: Outcome,
+  { outcome, message, reason, member, findings, headline, next, result, journal }: Outcome,
   flags: CommandFlags,
   invocation: Invocation,
 ): Promise<number> {
@@ -87,6 +85,7 @@ export async function printOutcome(
     outcome,
     message,
     reason,
+    member,
     next,
     result,
     copies: edits.map(({ copy }) => copy),
@@ -140,7 +139,7 @@ export async function dropJournal(
     etcd,
     io.env,
   );
-  await removeJournal(io.env);
+  await removeJournal(io.env, judgement.journal);
   const dropped = `The unfinished repair “${judgement.journal.remedy.title}” is dropped: ${judgement.reason}`;
   await write(
     io.stderr,
@@ -154,11 +153,12 @@ const listRiskSteps = (refusal: Refusal | undefined): Outcome['next'] =>
 
 export async function reportNoRemedy(
   chosen: ChosenRemedy,
-  diagnosis: RemedyContext,
+  context: RemedyContext,
   flags: CommandFlags,
   invocation: Invocation,
   summary = 'nothing was done',
 ): Promise<number> {
+  const diagnosis = { ...focusOn(context, chosen.member), findings: context.findings };
   const { findings, choices, etcd } = diagnosis;
   const { finding, proposal } = await explainMissingInput(chosen, diagnosis);
   const refusal = proposal !== undefined && 'reason' in proposal ? proposal : undefined;
@@ -183,7 +183,7 @@ export async function reportNoRemedy(
   const member = explainNoRepair(diagnosis) === undefined ? findLocal(etcd)?.etcd : undefined;
   const limit =
     member && !supervisorOf(member).isRepairable
-      ? ', and cannot stop or start an etcd without a unit or manifest'
+      ? `, and cannot stop or start ${describeObstacle(member)}`
       : '';
   const reason =
     refusal?.reason ??
@@ -198,6 +198,7 @@ export async function reportNoRemedy(
       outcome: 'refused',
       message: `${summary}: ${reason}`,
       reason: refusal?.reason,
+      member: chosen.member,
       findings: findings.map((each) => (each === headline && shown ? shown : each)),
       headline: shown,
       next: refusal?.options ?? [],
@@ -208,7 +209,10 @@ export async function reportNoRemedy(
 }
 
 /** Runs triage until it proves the repair, and says what is left. */
-export async function finishRepair(
+export const finishRepair: typeof verifyAndReport = (session, journal, ...rest) =>
+  onMember(journal.remedy.member, () => verifyAndReport(session, journal, ...rest));
+
+async function verifyAndReport(
   session: RepairSession,
   journal: Journal,
   result: RunResult | undefined,
@@ -240,7 +244,7 @@ export async function finishRepair(
   }
   const { findings, shortfall, critical, isPartial, awaited } = verified;
   if (session.mayChange) {
-    await removeJournal(invocation.io.env);
+    await removeJournal(invocation.io.env, journal);
   }
   const earlier = journal.earlier ?? [];
   const next = [

@@ -6,6 +6,7 @@ import { chooseRemedy } from '../../../actions/repair/choose-remedy.js';
 import { checkGaps } from '../../../actions/repair/gaps.js';
 import { judgeJournal } from '../../../actions/repair/judge-journal.js';
 import { explainFileChange, hashFiles } from '../../../actions/repair/kept-files.js';
+import { focusOn } from '../../../actions/repair/local-members.js';
 import type { Remedy, RepairContext } from '../../../actions/repair/remedy.js';
 import type { Repair } from '../../../actions/repair/repair-plan.js';
 import { collectFailedReads } from '../../../host/failed-reads.js';
@@ -22,6 +23,7 @@ export async function preparePlanAgain(
   before: RepairContext,
   onRemedy: (remedy: Remedy) => void,
 ): Promise<HostPlan['planAgain']> {
+  const { member } = journal.remedy;
   const hashes = await hashFiles(steps, before.host);
   return async () => {
     const now = { ...(await session.diagnose()), directory: journal.directory };
@@ -29,7 +31,10 @@ export async function preparePlanAgain(
     const reason =
       explainRecovery(steps, before, now) ??
       explainFileChange(hashes, await hashFiles(steps, now.host)) ??
-      (unfinished?.kind === 'continues' ? undefined : unfinished?.reason);
+      (unfinished?.kind === 'continues' ? undefined : unfinished?.reason) ??
+      (unfinished !== undefined && unfinished.journal !== journal
+        ? 'its next steps are done already'
+        : undefined);
     if (reason !== undefined) {
       return { kind: 'needless', reason };
     }
@@ -40,7 +45,12 @@ export async function preparePlanAgain(
     const remedy =
       chosen === undefined
         ? journal.remedy
-        : chooseAgain(journal, before, { ...now, hasNewGaps: gaps.length > 0 }, chosen);
+        : chooseAgain(
+            journal,
+            focusOn(before, member),
+            { ...focusOn(now, member), hasNewGaps: gaps.length > 0 },
+            chosen,
+          );
     if ('kind' in remedy) {
       return remedy;
     }

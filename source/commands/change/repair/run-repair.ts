@@ -3,14 +3,21 @@
 import { canRun, type PlanCheck } from '../../../actions/plans/plan.js';
 import { cautionCheck, failCheck, passCheck } from '../../../actions/plans/plan-checks.js';
 import { hasChoice } from '../../../actions/repair/choices.js';
-import { type ChosenRemedy, chooseRemedy } from '../../../actions/repair/choose-remedy.js';
+import { chooseRemedy } from '../../../actions/repair/choose-remedy.js';
 import { needsClusterLock } from '../../../actions/repair/cluster-lock.js';
 import { checkGaps, listOpenGaps, refuseGaps } from '../../../actions/repair/gaps.js';
 import { lockRepairs } from '../../../actions/repair/host-lock.js';
-import { type Journal, readJournal } from '../../../actions/repair/journal.js';
+import { beginSequel, type Journal, readJournal } from '../../../actions/repair/journal.js';
 import { canDropJournal, judgeJournal, orderPlans } from '../../../actions/repair/judge-journal.js';
 import { keepFiles, listFilesToKeep } from '../../../actions/repair/kept-files.js';
-import type { Choices, RemedyContext, RemedyStep, RepairContext } from '../../../actions/repair/remedy.js';
+import { focusOn, listLocalEtcds, onMember } from '../../../actions/repair/local-members.js';
+import type {
+  Choices,
+  ChosenRemedy,
+  RemedyContext,
+  RemedyStep,
+  RepairContext,
+} from '../../../actions/repair/remedy.js';
 import { adoptRemovals } from '../../../actions/repair/repair-plan.js';
 import { checkUnfinished, replaceJournal } from '../../../actions/repair/replace-journal.js';
 import { isNewClusterPending } from '../../../actions/repair/resume.js';
@@ -26,7 +33,7 @@ import { confirmAndRunPlan } from '../run-maintenance.js';
 import { reportInterruption } from './interruption.js';
 import { claimAgain, waitForClusterLock } from './last-check.js';
 import { dropJournal, finishRepair, reportNoRemedy } from './outcome.js';
-import { findProcessObstacle, requireOwnCluster } from './own-cluster.js';
+import { createOwnRequest, findProcessObstacle, selectOwnCluster } from './own-cluster.js';
 import { preparePlanAgain } from './plan-again.js';
 import { type PlannedRepair, planJournal } from './plan-journal.js';
 import { readRunningPrograms } from './running-programs.js';
@@ -38,21 +45,29 @@ export async function runRepair(
   choices: Choices,
 ): Promise<number> {
   const ignored = await readIgnoredNames(invocation);
-  const session = new RepairSession(invocation, commands, choices, ignored);
+  const request = createOwnRequest(invocation);
+  const { key, dataDirectory, commandFlags } = await selectOwnCluster({
+    ...invocation,
+    askPassword: request.askPassword,
+  });
+  const session = new RepairSession(invocation, request, commands, { ...choices, dataDirectory }, ignored);
   const lock = session.mayChange ? await lockRepairs() : undefined;
   try {
-    await requireOwnCluster({ ...invocation, askPassword: session.request.askPassword });
-    const diagnosis = await session
-      .diagnose()
-      .catch((error: unknown) =>
-        isOnWorker(error) && !hasChoice(choices) && choices.change === undefined
-          ? undefined
-          : Promise.reject(error),
+    return await onMember(key, async () => {
+      const diagnosis = await session
+        .diagnose()
+        .catch((error: unknown) =>
+          isOnWorker(error) && !hasChoice(choices) && choices.change === undefined
+            ? undefined
+            : Promise.reject(error),
+        );
+      if (diagnosis === undefined) {
+        return (await import('./worker.js')).repairWorker(invocation, ignored, checkProcess(invocation));
+      }
+      return withClient(request, (client, target) =>
+        repair(session, diagnosis, client, { ...target, commandFlags: commandFlags ?? target.commandFlags }),
       );
-    if (diagnosis === undefined) {
-      return await (await import('./worker.js')).repairWorker(invocation, ignored, checkProcess(invocation));
-    }
-    return await withClient(session.request, (client, target) => repair(session, diagnosis, client, target));
+    });
   } finally {
     session.end.abort();
     await lock?.release();
@@ -73,12 +88,13 @@ async function repair(
     return {
       chosen,
       fresh: await createJournal(chosen, diagnosis, io.now()),
-      earlier: await readJournal(io.env),
+      stored: await readJournal(io.env, listLocalEtcds(diagnosis.etcd)),
     };
   });
-  const { chosen, fresh, earlier } = value;
+  const { chosen, fresh, stored } = value;
   const doubts = checkGaps(diagnosis, failed);
-  const judgement = earlier && (await judgeJournal(earlier, diagnosis, io.now()));
+  const judgement = stored && (await judgeJournal(stored, diagnosis, io.now()));
+  const earlier = judgement?.journal;
   if (judgement?.kind === 'continues' && judgement.remaining.length === 0) {
     await write(
       io.stderr,
@@ -136,24 +152,35 @@ async function confirmAndRun(
       target,
       invocation,
       {
-        waitForTurn: needsClusterLock(steps, diagnosis) ? takeLock : undefined,
-        async begin() {
-          if (isNewClusterPending(journal, steps)) {
-            await claimAgain(session, journal.choices);
-          }
-          await (isResumed || keepFiles(journal));
-          const ranBefore = journal.ranBefore ?? (await readRunningPrograms(session, journal));
-          const updatedAtMs = invocation.io.now();
-          await session.createPorts().record({ ...journal, ranBefore, hasFailed: false, updatedAtMs });
+        waitForTurn: needsClusterLock(steps, focusOn(diagnosis, journal.remedy.member))
+          ? takeLock
+          : undefined,
+        begin: () =>
+          onMember(journal.remedy.member, async () => {
+            if (isNewClusterPending(journal, steps)) {
+              await claimAgain(session, journal.choices);
+            }
+            await (isResumed || keepFiles(journal));
+            const ranBefore = journal.ranBefore ?? (await readRunningPrograms(session, journal));
+            const updatedAtMs = invocation.io.now();
+            await session.createPorts().record({ ...journal, ranBefore, hasFailed: false, updatedAtMs });
+          }),
+        end: (result) => finishRepair(session, findLastSequel(journal), result, commandFlags),
+        fail: (result, ports) => {
+          const latest = session.journal ?? journal;
+          const run = { plan, diagnosis: focusOn(diagnosis, latest.remedy.member), ports };
+          return onMember(latest.remedy.member, () => reportInterruption(session, latest, result, run));
         },
-        end: (result) => finishRepair(session, journal, result, commandFlags),
-        fail: (result, ports) =>
-          reportInterruption(session, session.journal ?? journal, result, { plan, diagnosis, ports }),
       },
     );
   } finally {
     await releaseLock?.();
   }
+}
+
+function findLastSequel(journal: Journal): Journal {
+  const sequel = beginSequel(journal);
+  return sequel === undefined ? journal : findLastSequel(sequel);
 }
 
 async function createJournal(
@@ -166,6 +193,7 @@ async function createJournal(
   }
   return {
     remedy: proposal,
+    owner: proposal.member,
     finding,
     choices,
     directory,

@@ -3,6 +3,9 @@
 import type { Journal, RunningPrograms } from '../../../actions/repair/journal.js';
 import { isEtcdLeftStopped } from '../../../actions/repair/resume.js';
 import { listBegunSteps } from '../../../actions/repair/start-again.js';
+import { filterAsync } from '../../../base/collections.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { findChosenKey } from '../../../etcd/connect/discovery/chosen-member.js';
 import { findMember } from '../../../etcd/connect/discovery/discover.js';
 import { formatUnits, listStoppedUnits } from '../../../etcd/distributions/steps/units.js';
 import { openHost } from '../../../host/host-files.js';
@@ -43,8 +46,12 @@ export async function describeRunningPrograms(
 ): Promise<string> {
   const units = (await readUnitStates(session, listStoppedUnits(listBegunSteps(journal)))).get(false) ?? [];
   const etcd = await describeEtcd(session, !isStartedAgain && isEtcdLeftStopped(journal));
+  const others = await filterAsync(journal.remedy.sequels ?? [], ({ member }) =>
+    session.holds({ kind: 'etcd-stopped', member }),
+  );
   const clauses = [
     ...(etcd === undefined ? [] : [etcd]),
+    ...others.map(({ member }) => `${safeText(member)} is stopped`),
     ...(units.length === 0 ? [] : [`${formatUnits(units)} ${units.length === 1 ? 'is' : 'are'} stopped`]),
   ];
   return clauses.map((clause) => `; ${clause}`).join('');
@@ -56,20 +63,23 @@ async function describeEtcd(session: RepairSession, mayBeStopping: boolean): Pro
   if ((await findMember(openHost(env)).catch(() => null)) === undefined) {
     return undefined;
   }
+  const key = findChosenKey();
+  const describe = (state: string) =>
+    key === undefined ? `etcd ${state} on this host` : `${safeText(key)} ${state}`;
   if (await session.holds({ kind: 'etcd-stopped' })) {
-    return 'etcd is stopped on this host';
+    return describe('is stopped');
   }
   if (!(await session.holds({ kind: 'etcd-runs' }))) {
-    return 'it is unknown whether etcd runs on this host';
+    return `it is unknown whether ${describe('runs')}`;
   }
   if (mayBeStopping) {
-    return 'etcd still runs on this host, but may be stopping';
+    return `${describe('still runs')}, but may be stopping`;
   }
   // After Ctrl-C, no request is sent any more.
   if (signal.aborted) {
-    return 'etcd runs on this host';
+    return describe('runs');
   }
   return (await session.holds({ kind: 'member-serves' }))
-    ? 'etcd runs on this host, and serves reads'
-    : 'etcd runs on this host, but has not served a read';
+    ? `${describe('runs')}, and serves reads`
+    : `${describe('runs')}, but has not served a read`;
 }

@@ -9,6 +9,7 @@ import type { PlanCheck, PlanDraft } from '../../../actions/plans/plan.js';
 import type { SpaceAdvice } from '../../../actions/plans/remaining-space.js';
 import { runProgram } from '../../../actions/plans/run-program.js';
 import { type Journal, nameRepairDirectory, writeJournal } from '../../../actions/repair/journal.js';
+import { focusOn } from '../../../actions/repair/local-members.js';
 import { canStartAdded } from '../../../actions/repair/remedies/services.js';
 import type {
   Choices,
@@ -21,6 +22,7 @@ import { findPreviewedStep, planRepair, type Repair } from '../../../actions/rep
 import { changesMembers } from '../../../actions/repair/resume.js';
 import type { RepairPorts } from '../../../actions/repair/run-step.js';
 import { findWaitObstacle } from '../../../actions/repair/wait-obstacle.js';
+import { findChosenKey } from '../../../etcd/connect/discovery/chosen-member.js';
 import { dropIfUnread } from '../../../host/failed-reads.js';
 import { openHost } from '../../../host/host-files.js';
 import { readDataVersion } from '../../../host/last-write.js';
@@ -33,7 +35,7 @@ import { type ConnectionRequest, withClient } from '../../shared/connection.js';
 import { checkCondition, findStartObstacle } from './conditions.js';
 import { diagnose, examineWait } from './diagnose.js';
 import { NestedCommands } from './nested.js';
-import { createOwnRequest, findProcessObstacle } from './own-cluster.js';
+import { findProcessObstacle } from './own-cluster.js';
 
 export class RepairSession {
   readonly invocation: Invocation;
@@ -57,12 +59,13 @@ export class RepairSession {
 
   constructor(
     invocation: Invocation,
+    request: ConnectionRequest,
     commands: ProgramCommands,
     choices: Choices,
     ignored: readonly string[],
   ) {
     this.invocation = invocation;
-    this.request = createOwnRequest(invocation);
+    this.request = request;
     this.#commands = commands;
     this.mayChange = !invocation.flags.has('dry-run') && findProcessObstacle(invocation.io) === undefined;
     this.#choices = choices;
@@ -141,7 +144,8 @@ export class RepairSession {
       },
       findWaitObstacle: (condition, sinceMs, signal) =>
         examineWait(condition, this.request, signal).then(
-          (found) => findWaitObstacle(found, sinceMs, this.#planned),
+          (found) =>
+            findWaitObstacle(found, sinceMs, this.#planned && focusOn(this.#planned, findChosenKey())),
           () => undefined,
         ),
       runCommand: (step, task) =>
@@ -155,12 +159,24 @@ export class RepairSession {
               },
             }),
       record: async (journal) => {
-        const dataVersion = await readDataVersion(
-          openHost(io.env),
-          this.#planned && findHostEtcd(this.#planned.etcd),
-        );
+        const readVersion = (member: string | undefined) =>
+          readDataVersion(
+            openHost(io.env),
+            this.#planned && findHostEtcd(focusOn(this.#planned, member).etcd),
+          );
+        const sequels = journal.remedy.sequels?.map(async (each) => ({
+          ...each,
+          dataVersion: await readVersion(each.member),
+        }));
+        const remedy = { ...journal.remedy, ...(sequels && { sequels: await Promise.all(sequels) }) };
+        const dataVersion = await readVersion(remedy.member);
         // The steps have the journal of the plan, which was made before anybody read what runs.
-        this.journal = { ...journal, dataVersion, ranBefore: journal.ranBefore ?? this.journal?.ranBefore };
+        this.journal = {
+          ...journal,
+          remedy,
+          dataVersion,
+          ranBefore: journal.ranBefore ?? this.journal?.ranBefore,
+        };
         await writeJournal(io.env, this.journal);
       },
       nowMs: io.now,

@@ -9,11 +9,13 @@ import {
   type StartPorts,
   StartWatch,
 } from '../../../actions/repair/lasting-start.js';
+import { focusOn } from '../../../actions/repair/local-members.js';
 import type { RepairContext } from '../../../actions/repair/remedy.js';
 import { WaitFailure, waitUntil } from '../../../actions/repair/run-step.js';
 import {
   awaitsOtherHosts,
   explainUnverified,
+  findOtherDownMember,
   isOfOtherNodes,
   mustKeepRunning,
   startsEtcd,
@@ -59,10 +61,13 @@ export async function verifyRepair(session: RepairSession, journal: Journal, may
 
 async function examine(session: RepairSession, journal: Journal) {
   const diagnosis = await session.diagnose(journal.choices.change === 'finish-change');
-  const shortfall = explainUnverified(journal, diagnosis) ?? explainGaps(diagnosis);
+  const shortfall =
+    explainUnverified(journal, focusOn(diagnosis, journal.remedy.member)) ?? explainGaps(diagnosis);
   const isPartial = awaitsOtherHosts(journal, diagnosis);
   const breaks = isPartial ? [] : listBreaks(diagnosis.findings);
-  const critical = breaks.find((each) => each.severity === 'critical' && !isOfOtherNodes(each, diagnosis));
+  const critical =
+    breaks.find((each) => each.severity === 'critical' && !isOfOtherNodes(each, diagnosis)) ??
+    findOtherDownMember(diagnosis);
   // Only Kubernetes needs time to notice the repair.
   const waitReason = shortfall ?? (isKubernetesLink(critical?.link) ? critical?.title : undefined);
   // A limit of the unit does not pass with time.

@@ -56,7 +56,7 @@ export async function adviseWayBack(session: RepairSession, journal: Journal): P
     return earlier;
   }
   // Otherwise the next repair would continue with steps whose predecessors are undone.
-  const forget = hostCommand('rm', '-f', findJournal(session.invocation.io.env));
+  const forget = hostCommand('rm', '-f', findJournal(session.invocation.io.env, journal));
   return [
     {
       text: describeData(hasNewData, journal) + undo.text,

@@ -5,7 +5,7 @@ import { superviseContainer } from '../supervisors/container.js';
 import { renewByHand } from './service.js';
 
 export const defineContainer = (container: ContainerHandle): Distribution => ({
-  supervise: () => superviseContainer(container),
+  supervise: (member) => superviseContainer(container, member),
   isManaged: false,
   renewal: { text: renewByHand },
   quota: message`${setting('quota-backend-bytes')} of its container`,

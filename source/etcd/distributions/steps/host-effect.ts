@@ -9,6 +9,10 @@ export type HostEffect =
   | { readonly kind: 'changes-host' }
   /** Stops this host's member, or may make the kubelet restart it. */
   | { readonly kind: 'restarts-member' }
+  /** Stops or starts the member's container with the command of its runtime. */
+  | { readonly kind: 'controls-container'; readonly runtime: string; readonly name: string }
+  /** The effects of a step on another local member, whose key is `member`. */
+  | { readonly kind: 'on-other-member'; readonly member: string; readonly effects: readonly HostEffect[] }
   /** Moves this file into the kubelet's directory. */
   | { readonly kind: 'installs-manifest'; readonly program: string; readonly file: string }
   /** Moves another manifest of the pod out of the kubelet's directory, so that `file` runs. */

@@ -34,8 +34,8 @@ export interface RemedyStep {
 
 export type Condition =
   | { readonly kind: 'file-exists' | 'file-missing'; readonly path: string }
-  /** No process holds the data of this host's member. */
-  | { readonly kind: 'etcd-stopped' }
+  /** No process holds the data of this host's member, or of the local member with the key `member`. */
+  | { readonly kind: 'etcd-stopped'; readonly member?: string }
   /**
    * A process holds the data of this host's member. The member need not respond, because it may be waiting for a
    * quorum.

@@ -5,7 +5,10 @@ import { hostCommand } from '../../../messages/typed-command.js';
 import type { HostEtcd } from '../installation.js';
 import type { Condition, RemedyStep } from '../steps/remedy-step.js';
 
-export type SupervisedMember = Pick<HostEtcd, 'settings' | 'outputFile' | 'parkedManifest' | 'needsReload'>;
+export type SupervisedMember = Pick<
+  HostEtcd,
+  'settings' | 'outputFile' | 'parkedManifest' | 'needsReload' | 'container'
+>;
 
 /** The program that starts and stops etcd on a host. A list of steps is empty if they are not known. */
 export interface Supervisor {

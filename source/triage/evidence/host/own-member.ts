@@ -6,6 +6,7 @@
 import { cacheLast } from '../../../base/cache-last.js';
 import { plainUrl, sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { HostEtcd, StatefulSet } from '../../../etcd/distributions/installation.js';
+import { keyOf } from '../../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import { findCommonSet } from '../../../etcd/distributions/pod-names.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
@@ -54,6 +55,13 @@ export const hasSeveralLocal = ({ installations = [] }: ClusterEvidence): boolea
 /** Returns the view in which the member is "this host's member". Undefined for a member on another host. */
 export const findViewOf = (evidence: ClusterEvidence, member: MemberEvidence): ClusterEvidence | undefined =>
   listLocalViews(evidence)[listLocalMembers(evidence).indexOf(member)];
+
+/** @param key the result of `keyOf`. Undefined if that etcd is no local member of this cluster */
+export const findViewByKey = (evidence: ClusterEvidence, key: string): ClusterEvidence | undefined =>
+  listLocalViews(evidence).find((view) => {
+    const etcd = findLocal(view)?.etcd;
+    return etcd !== undefined && keyOf(etcd) === key;
+  });
 
 /** The member of each installation, in their order. */
 const listLocalMembers = cacheLast((evidence: ClusterEvidence): readonly (MemberEvidence | undefined)[] =>

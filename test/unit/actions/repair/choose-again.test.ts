@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { chooseAgain, explainRecovery } from '../../../../source/actions/repair/choose-again.js';
-import { type ChosenRemedy, chooseRemedy } from '../../../../source/actions/repair/choose-remedy.js';
+import { chooseRemedy } from '../../../../source/actions/repair/choose-remedy.js';
 import { explainFileChange, hashFiles } from '../../../../source/actions/repair/kept-files.js';
-import type { Choices, Remedy } from '../../../../source/actions/repair/remedy.js';
+import type { Choices, ChosenRemedy, Remedy } from '../../../../source/actions/repair/remedy.js';
 import { hostCommand } from '../../../../source/messages/typed-command.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { isProblem } from '../../../../source/triage/result/severity.js';

@@ -59,7 +59,7 @@ test('a journal is private, and counts only while nobody else can write it', asy
   writeFileSync(path, '{"format":1,"journal":{}}');
   assert.equal(await readJournal(environment), undefined);
   assert.deepEqual(await readUnfinishedRepair(environment), { unreadableJournal: path });
-  await removeJournal(environment);
+  await removeJournal(environment, {});
   assert.equal(existsSync(path), false);
   assert.equal(await readUnfinishedRepair(environment), undefined);
 });

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { RemedyStep } from '../../../../source/actions/repair/remedy.js';
+import { createOwnRequest } from '../../../../source/commands/change/repair/own-cluster.js';
 import { readRunningPrograms } from '../../../../source/commands/change/repair/running-programs.js';
 import { RepairSession } from '../../../../source/commands/change/repair/session.js';
 import { type FailedRun, startAgain } from '../../../../source/commands/change/repair/start-again.js';
@@ -57,7 +58,16 @@ async function createHost(t: TestContext) {
     now: Date.now,
   };
   const invocation = { flags: new Map(), io } as unknown as Invocation;
-  return { root, session: new RepairSession(invocation, {} as ProgramCommands, failed.choices, []) };
+  return {
+    root,
+    session: new RepairSession(
+      invocation,
+      createOwnRequest(invocation),
+      {} as ProgramCommands,
+      failed.choices,
+      [],
+    ),
+  };
 }
 
 async function readAdvice(t: TestContext, session: RepairSession, journal = failed) {

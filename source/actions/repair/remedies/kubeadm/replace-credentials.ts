@@ -18,7 +18,8 @@ import { planCallerCopy } from './caller-kubeconfig.js';
 import { type Credential, readCredentials, readOtherCredentials } from './credentials.js';
 import { listIssueSteps } from './issue-steps.js';
 
-export interface Replacement extends Required<Omit<Remedy, 'title' | 'edits' | 'removedMembers'>> {
+export interface Replacement
+  extends Required<Omit<Remedy, 'member' | 'sequels' | 'title' | 'edits' | 'removedMembers'>> {
   readonly replaced: readonly Credential[];
   /** The paths of all files that kubeadm manages on this host. */
   readonly managed: readonly string[];

@@ -132,6 +132,7 @@ const repairFlags: readonly Flag[] = [
   { name: 'join', value: 'PEER_URL' },
   { name: 'revert' },
   { name: 'finish-change' },
+  { name: 'data-dir', value: 'DIR' },
   { name: 'identity', value: 'FILE' },
   { name: 'allow-other-cluster' },
   { name: 'backups', value: 'PATH' },

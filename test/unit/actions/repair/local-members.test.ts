@@ -1,0 +1,220 @@
+/** Tests the repairs of a host whose containers are three members of one cluster. */
+
+import assert from 'node:assert/strict';
+import type { TestContext } from 'node:test';
+import { chooseRemedy, prepareRepair } from '../../../../source/actions/repair/choose-remedy.js';
+import {
+  beginSequel,
+  countSteps,
+  readJournal,
+  writeJournal,
+} from '../../../../source/actions/repair/journal.js';
+import { judgeJournal } from '../../../../source/actions/repair/judge-journal.js';
+import { listSequelSteps } from '../../../../source/actions/repair/local-members.js';
+import type { Choices, Remedy } from '../../../../source/actions/repair/remedy.js';
+import { keyOf } from '../../../../source/etcd/distributions/installation.js';
+import { supervisorOf } from '../../../../source/etcd/distributions/registry.js';
+import { machineHostFiles } from '../../../../source/host/host-files.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { createHostTree } from '../../../support/hosts/host-tree.js';
+import { causeOf, choosing, diagnosisOf, journalOf } from '../../../support/repair/diagnoses.js';
+import { hostOf, notRead, probedAtMs } from '../../../support/triage/cluster-evidence.js';
+import { diagnoseEvidence } from '../../../support/triage/diagnosis.js';
+import { composeHost, containerOf } from '../../../support/triage/local-containers.js';
+import { test } from '../../../support/untimed-test.js';
+
+const stopped = { state: 'stopped' } as const;
+const emptyDirectory = causeOf('empty-directory', { concerns: 'membership' });
+const wiped = { state: 'restarting', revision: 'none', causes: [emptyDirectory] } as const;
+const keyOfMember = (ordinal: number): string => keyOf(containerOf(ordinal, 'running'));
+
+const diagnose = (evidence: ClusterEvidence, choices: Partial<Choices> = {}) =>
+  prepareRepair(diagnoseEvidence(evidence), diagnosisOf(evidence, choosing(choices)));
+
+async function propose(evidence: ClusterEvidence, choices?: Partial<Choices>) {
+  return (await chooseRemedy(diagnose(evidence, choices))).proposal ?? assert.fail('no proposal');
+}
+
+async function plan(evidence: ClusterEvidence, choices?: Partial<Choices>): Promise<Remedy> {
+  const proposal = await propose(evidence, choices);
+  return 'steps' in proposal ? proposal : assert.fail(proposal.reason);
+}
+
+const listCommands = (remedy: Remedy): readonly string[] =>
+  [...remedy.steps, ...listSequelSteps(remedy)].map(({ command }) => command.words.join(' '));
+
+async function listOptions(evidence: ClusterEvidence, choices?: Partial<Choices>) {
+  const proposal = await propose(evidence, choices);
+  assert.ok('options' in proposal, 'a refusal');
+  return proposal.options.flatMap(({ commands }) => commands.map(({ words }) => words.join(' ')));
+}
+
+const join = (ordinal: number, flags: string) => [
+  `docker stop app-m${ordinal}-1`,
+  `rejoin ${flags}--data-dir /volumes/m${ordinal}`,
+  `docker start app-m${ordinal}-1`,
+  `member promote http://m${ordinal}:2380 --wait`,
+];
+
+test('the container that is down is started, unpaused or joined, and no other', async () => {
+  assert.deepEqual(listCommands(await plan(composeHost({}, {}, stopped))), ['docker start app-m3-1']);
+  assert.deepEqual(listCommands(await plan(composeHost({}, { state: 'paused' }, {}))), [
+    'docker unpause app-m2-1',
+  ]);
+  assert.deepEqual(listCommands(await plan(composeHost({}, {}, wiped))), join(3, ''));
+  assert.equal((await chooseRemedy(diagnose(composeHost({}, {}, {})))).proposal, undefined);
+});
+
+test('one plan starts all stopped members, the newest first, and awaits a quorum only when one is possible', async () => {
+  const evidence = composeHost(stopped, stopped, { ...stopped, revision: 30 });
+  const remedy = await plan(evidence);
+  assert.deepEqual(
+    listCommands(remedy),
+    [3, 1, 2].map((each) => `docker start app-m${each}-1`),
+  );
+  assert.deepEqual(
+    [...remedy.steps, ...listSequelSteps(remedy)].map(({ until }) => until?.kind),
+    ['etcd-runs', 'member-serves', 'member-serves'],
+  );
+  assert.deepEqual(remedy.afterwards, []);
+  assert.deepEqual(listCommands(await plan(evidence, { dataDirectory: '/volumes/m2' })), [
+    'docker start app-m2-1',
+  ]);
+});
+
+test('a member with data is started before an empty member, which stays stopped', async () => {
+  const remedy = await plan(composeHost({}, { ...wiped, ...stopped }, stopped));
+  assert.deepEqual(listCommands(remedy), ['docker start app-m3-1']);
+});
+
+const fresh = { revision: 2, disjointFrom: [1] };
+const survivor = { ...stopped, disjointFrom: [2, 3] };
+
+test('next to a cluster that began again, nothing runs unasked, and no flag stops its quorum', async () => {
+  for (const others of [fresh, { ...fresh, revision: 500 }, { ...fresh, ...stopped }]) {
+    const { proposal } = await chooseRemedy(diagnose(composeHost(survivor, others, others)));
+    assert.ok(proposal === undefined || 'reason' in proposal, JSON.stringify(others));
+  }
+  assert.deepEqual(await listOptions(composeHost(survivor, fresh, fresh), { isNewCluster: true }), [
+    'docker stop app-m2-1',
+    'docker stop app-m3-1',
+    'repair --new-cluster --data-dir /volumes/m1',
+  ]);
+});
+
+test('a new cluster gets the newest data, after all containers have stopped', async () => {
+  const remedy = await plan(composeHost({ ...wiped, ...stopped }, stopped, { ...stopped, revision: 30 }), {
+    isNewCluster: true,
+  });
+  const flags = 'http://m3:2380 --accept-loss --allow-other-cluster ';
+  assert.deepEqual(listCommands(remedy), [
+    ...[1, 2, 3].map((each) => `docker stop app-m${each}-1`),
+    'rescue --data-dir /volumes/m3',
+    'docker start app-m3-1',
+    ...join(1, flags),
+    ...join(2, flags),
+  ]);
+  assert.deepEqual(remedy.afterwards, []);
+});
+
+test('the operator chooses the data if that of a member was not read', async () => {
+  const known = composeHost(stopped, stopped, stopped);
+  const installations = known.installations?.map((each, at) =>
+    at === 2 ? { ...each, stored: notRead('timeout') } : each,
+  );
+  const evidence = { ...known, installations };
+  assert.ok(
+    (await listOptions(evidence, { isNewCluster: true })).includes(
+      'repair --new-cluster --data-dir /volumes/m1',
+    ),
+  );
+  const named = await plan(evidence, { isNewCluster: true, dataDirectory: '/volumes/m2' });
+  assert.equal(named.member, keyOfMember(2));
+});
+
+test('a restore removes the other members of a working cluster before it stops them', async () => {
+  const commands = listCommands(await plan(composeHost({}, {}, {}), { backup: '/b.db' }));
+  assert.deepEqual(
+    commands.slice(0, 2).map((each) => each.split(' ', 2).join(' ')),
+    ['member remove', 'member remove'],
+  );
+  assert.deepEqual(commands.slice(2, 6), [
+    ...[2, 3, 1].map((each) => `docker stop app-m${each}-1`),
+    'rescue /b.db --data-dir /volumes/m1',
+  ]);
+});
+
+test('plain processes get commands to type', async () => {
+  const containers = composeHost({}, {}, {});
+  const installations = containers.installations?.map((each, at) => ({
+    ...each,
+    etcd: each.etcd && {
+      ...each.etcd,
+      installation: { kind: 'service' } as const,
+      container: undefined,
+      pid: 101 + at,
+    },
+  }));
+  assert.deepEqual(await listOptions({ ...containers, installations }, { backup: '/b.db' }), [
+    ...['kill 101', 'kill 102', 'kill 103', 'rescue /b.db --data-dir /volumes/m1'],
+    ...[2, 3].map((each) => `rejoin http://m1:2380 --accept-loss --data-dir /volumes/m${each}`),
+  ]);
+});
+
+async function createState(t: TestContext) {
+  const tree = await createHostTree();
+  t.after(tree.remove);
+  return { tree, host: machineHostFiles(tree.root), environment: { XDG_STATE_HOME: tree.root } };
+}
+
+test('a journal belongs to the cluster of its member', async (t) => {
+  const { environment } = await createState(t);
+  const members = [1, 2, 3].map((each) => containerOf(each, 'running'));
+  await writeJournal(environment, journalOf([], { directory: '/of-unit' }));
+  assert.equal(await readJournal(environment, members), undefined);
+  await writeJournal(environment, journalOf([], { directory: '/of-m3', owner: keyOfMember(3) }));
+  assert.equal((await readJournal(environment, members))?.directory, '/of-m3');
+  assert.equal(await readJournal(environment, [containerOf(4, 'running')]), undefined);
+  assert.equal((await readJournal(environment, [hostOf().etcd ?? assert.fail()]))?.directory, '/of-unit');
+});
+
+test('an interrupted restore joins the other members without its flag, unless they have run since', async (t) => {
+  const { tree, ...given } = await createState(t);
+  const choices = { backup: '/b.db' };
+  const remedy = await plan(composeHost(stopped, stopped, stopped), choices);
+  const begun =
+    beginSequel(journalOf([], { remedy, ...choosing(choices), updatedAtMs: probedAtMs })) ?? assert.fail();
+  assert.deepEqual([begun.remedy.member, begun.ranBefore?.hasEtcd], [keyOfMember(2), false]);
+  assert.deepEqual(countSteps(begun, 4), { doneSteps: 5, steps: 13 });
+  const empty = { ...wiped, ...stopped };
+  const judge = async (evidence: ClusterEvidence, flags?: Partial<Choices>) =>
+    (await judgeJournal(begun, { ...diagnose(evidence, flags), ...given }, probedAtMs)).kind;
+  assert.equal(await judge(composeHost({}, empty, empty)), 'continues');
+  assert.equal(await judge(composeHost({}, { state: 'removed' }, empty)), 'stale');
+  await tree.write({ '/volumes/m3/member/snap/db': 'written' });
+  assert.equal(await judge(composeHost({}, empty, stopped)), 'stale');
+  assert.equal(await judge(composeHost({}, empty, stopped), choices), 'continues');
+});
+
+test('a container gets the steps of its unit, and none if a stop would delete it', () => {
+  const etcd = containerOf(1, 'stopped');
+  const container = { ...(etcd.container ?? assert.fail()), unit: 'store' };
+  const ofUnit = supervisorOf({ ...etcd, container });
+  assert.deepEqual(
+    [...ofUnit.stop(), ...ofUnit.wake()].map(({ command }) => command.words.join(' ')),
+    ['systemctl stop store', 'systemctl reset-failed store', 'systemctl restart --no-block store'],
+  );
+  const handle = {
+    runtime: 'docker',
+    name: 'etcd',
+    log: { kind: 'file', path: '/log' },
+    canStop: false,
+  } as const;
+  for (const facts of [container, etcd.container]) {
+    const { isRepairable, stop, start } = supervisorOf({
+      installation: { kind: 'container', container: handle },
+      container: facts,
+    });
+    assert.deepEqual([isRepairable, stop(), start()], [undefined, [], []]);
+  }
+});
