@@ -18,7 +18,8 @@ export async function findContainerUnit(
   return activity?.isActive === false ? undefined : unit;
 }
 
-const runPattern = /\b(docker|podman|nerdctl) (?:container )?run (?:.* )?--name[= ]([\w.-]+)/u;
+/** A later `--name` is the flag of etcd. */
+const runPattern = /\b(docker|podman|nerdctl) (?:container )?run (?:\S+ )*?--name[= ]([\w.-]+)/u;
 const startPattern = /\b(docker|podman|nerdctl) (?:container )?start (?:-\S+ )*([\w.-]+)$/u;
 
 /** Returns the units by `RUNTIME NAME`. The hundreds of units of packages are not read, unless they have etcd's name. */

@@ -21,7 +21,8 @@ export async function describeContainer(
   program: RunningProgram | undefined,
 ): Promise<Instance | undefined> {
   const { handle, image, hasHostNetwork } = recorded;
-  const call = program?.variables
+  // A process that is ending has no variables.
+  const call = program?.variables?.size
     ? { args: program.args, variables: program.variables, isLiteral: true }
     : findRecordedCall(recorded);
   if (call === undefined) {

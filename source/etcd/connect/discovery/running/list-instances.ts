@@ -11,23 +11,41 @@ import { describeContainer } from './container.js';
 import { findCandidate, type Instance } from './instance.js';
 import { describeProcess } from './process.js';
 
+interface ContainerInstance extends Instance {
+  readonly containerId: string;
+}
+
 /** Lists the containers of etcd, running or not, and then its other processes. */
 export async function listInstances(host: HostFiles): Promise<readonly Instance[]> {
   const programs = await listPrograms(host);
   const containers = await listContainers(host);
-  const others = programs.filter((program) => !containers.some((each) => each.program === program));
+  // The record of a container in a restart loop may have another pid by now.
+  const isInContainer = (program: RunningProgram): boolean =>
+    containers.some(
+      (each) => program.cgroup.includes(each.containerId) && (each.program ?? program) === program,
+    );
+  const others = programs.filter((program) => !isInContainer(program));
   return [...containers, ...(await Promise.all(others.map((program) => describeProcess(host, program))))];
 }
 
 /** Reads no process on a host without containers. */
-export const listContainers = oncePerHost(async (host): Promise<readonly Instance[]> => {
-  const containers = [];
+export const listContainers = oncePerHost(async (host): Promise<readonly ContainerInstance[]> => {
+  const containers: Container[] = [];
   for (const list of [listDockerContainers, listPodmanContainers, listContainerdContainers]) {
     containers.push(...(await collectAll(list(host))));
   }
-  const describing = containers.map(async (container) =>
-    describeContainer(host, container, await findProgramIn(host, container)),
-  );
+  const describing = containers.map(async (container) => {
+    // `podman kube play` labels all containers of a pod with one unit.
+    const unit = containers.some((each) => each !== container && each.unit === container.unit)
+      ? undefined
+      : container.unit;
+    const instance = await describeContainer(
+      host,
+      { ...container, unit },
+      await findProgramIn(host, container),
+    );
+    return instance && { ...instance, containerId: container.id };
+  });
   return (await Promise.all(describing)).filter((instance) => instance !== undefined);
 });
 

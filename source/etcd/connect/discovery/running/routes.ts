@@ -82,8 +82,8 @@ function chooseTarget(arrival: Arrival, target: SocketTarget): SocketTarget | un
     return target;
   }
   if (member.network === undefined) {
-    const { host = '127.0.0.1' } = describeListener(member).listened.find((each) => each.port === port) ?? {};
-    return { host: isWildcard(host) ? '127.0.0.1' : host, port };
+    const listened = describeListener(member).listened.find((each) => each.port === port);
+    return listened && { host: isWildcard(listened.host) ? '127.0.0.1' : listened.host, port };
   }
   const published = member.network.ports
     .filter((each) => each.inside === port && each.port > 0)

@@ -58,7 +58,11 @@ async function describeUnit(
 
 /** A unit usually removes its container when it stops, and then only its command shows the network. */
 function parseNetwork(unit: string, { findValues }: ContainerRun): OwnNetwork {
-  const hosts = findValues('--name', '--hostname', '-h', '--network-alias', '--net-alias', '--ip');
+  const hosts = [
+    // A later `--name` is the flag of etcd.
+    ...findValues('--name').slice(0, 1),
+    ...findValues('--hostname', '-h', '--network-alias', '--net-alias', '--ip'),
+  ];
   const [network = 'bridge'] = findValues('--net', '--network');
   return {
     owner: unit,

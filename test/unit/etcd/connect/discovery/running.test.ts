@@ -1,15 +1,10 @@
 import assert from 'node:assert/strict';
-import { chmod, mkdir, symlink } from 'node:fs/promises';
+import { chmod, symlink } from 'node:fs/promises';
 import { DatabaseSync } from 'node:sqlite';
 import { after, test } from 'node:test';
 import { locateMember } from '../../../../../source/actions/rescue/situation.js';
 import { requireMountedVolumes } from '../../../../../source/actions/rescue/volume-checks.js';
-import { noContexts } from '../../../../../source/etcd/connect/contexts/saved-context.js';
 import { listInstances } from '../../../../../source/etcd/connect/discovery/running/list-instances.js';
-import {
-  type ResolveInputs,
-  resolveConnection,
-} from '../../../../../source/etcd/connect/resolve-connection.js';
 import { listStopCommands } from '../../../../../source/etcd/distributions/printed-steps.js';
 import { supervisorOf } from '../../../../../source/etcd/distributions/registry.js';
 import { findAbsentMounts } from '../../../../../source/host/absent-mounts.js';
@@ -19,6 +14,7 @@ import { formatForRoot } from '../../../../../source/messages/command-text.js';
 import { renderPlain } from '../../../../../source/messages/render.js';
 import { createAuthority, loopbackHosts } from '../../../../support/etcd/certificates.js';
 import type { HostTree } from '../../../../support/hosts/host-tree.js';
+import { addProcess, describeDocker, resolve } from '../../../../support/hosts/instances.js';
 import { tree } from '../../../../support/hosts/searching.js';
 
 const authority = await createAuthority();
@@ -41,69 +37,8 @@ const secure = (directory: string) => [
   `--trusted-ca-file=${directory}/ca.crt`,
 ];
 
-const resolve = ({ root }: HostTree, more: Partial<ResolveInputs> = {}) =>
-  resolveConnection({
-    flags: new Map(),
-    env: {},
-    contextName: undefined,
-    nowMs: Date.now(),
-    openHost: () => machineHostFiles(root),
-    readContexts: async () => noContexts,
-    probeLoopback: async () => 'silence',
-    acceptsConnections: async () => true,
-    ...more,
-  });
-
 const findSetting = async (host: HostTree, flag: 'endpoints' | 'key' = 'endpoints') =>
   (await resolve(host)).defaults?.values.get(flag);
-
-async function addProcess(
-  host: HostTree,
-  pid: number,
-  args: readonly string[],
-  { uid = 0, cgroup = '/', network = 1 } = {},
-) {
-  await host.write({
-    [`/proc/${pid}/stat`]: `${pid} (etcd) S 1`,
-    [`/proc/${pid}/status`]: `Uid:\t${uid}\t${uid}\nGid:\t${uid}\t${uid}\n`,
-    [`/proc/${pid}/cmdline`]: `${['etcd', ...args].join('\0')}\0`,
-    [`/proc/${pid}/environ`]: 'ETCD_NAME=m1\0',
-    [`/proc/${pid}/cgroup`]: `0::${cgroup}\n`,
-    '/data/file': '',
-    '/tmp/data/file': '',
-  });
-  await symlink(host.root, `${host.root}/proc/${pid}/root`);
-  for (const [each, id] of [
-    [1, 1],
-    [pid, network],
-  ]) {
-    if (await mkdir(`${host.root}/proc/${each}/ns`, { recursive: true })) {
-      await symlink(`net:[${id}]`, `${host.root}/proc/${each}/ns/net`);
-    }
-  }
-}
-
-/** The fields are those that Docker 20.10 writes. */
-const describeDocker = (name: string, args: readonly string[], config = {}, hostConfig = {}) => ({
-  [`/var/lib/docker/containers/id-${name}/config.v2.json`]: JSON.stringify({
-    State: { Pid: 0 },
-    Name: `/${name}`,
-    Path: '/usr/local/bin/etcd',
-    Args: args,
-    Config: { Image: 'quay.io/coreos/etcd:v3.5.21', Env: ['ETCD_NAME=m1'] },
-    NetworkSettings: { Ports: null },
-    LogPath: `/logs/${name}-json.log`,
-    MountPoints: { '/data': { Source: '', Name: name, Driver: 'local' }, '/tls': { Source: '/srv/tls' } },
-    ...config,
-  }),
-  [`/var/lib/docker/containers/id-${name}/hostconfig.json`]: JSON.stringify({
-    AutoRemove: false,
-    NetworkMode: 'app_default',
-    LogConfig: { Type: 'json-file' },
-    PortBindings: { '2379/tcp': [{ HostIp: '', HostPort: '12379' }] },
-    ...hostConfig,
-  }),
-});
 
 test('a process gives the connection and the member, unless endpoints or files name another', async (t) => {
   const host = await tree(t, certificates);
