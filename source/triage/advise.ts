@@ -40,6 +40,6 @@ export {
 export { explainWipe } from './rules/steps/prevent-wipe.js';
 export { describeSmallerQuota } from './rules/steps/raise-quota.js';
 export { nameSnapshot, saveSideCommand } from './rules/steps/save-side.js';
-export { selectMember } from './rules/steps/select-member.js';
+export { aimAtMember } from './rules/steps/select-member.js';
 export { needsStop } from './rules/steps/stop-first.js';
 export { adviseUpgradeOfCrashed } from './rules/steps/upgrade-crashed.js';

@@ -1,7 +1,7 @@
 /** Steps for one of several members on this host. Each command names its member, so that it can be typed here. */
 
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
-import { listStartCommands, listStopCommands } from '../../etcd/distributions/printed-steps.js';
+import { listStartCommands, listStopCommands, selectMember } from '../../etcd/distributions/printed-steps.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/script.js';
 import { nameRunner } from '../../etcd/distributions/runner-name.js';
 import { joinTexts, mapCommands, type Part, type Text } from '../../messages/message.js';
@@ -13,7 +13,7 @@ import {
   type TypedCommand,
   worksOnHost,
 } from '../../messages/typed-command.js';
-import { selectMember } from '../../triage/advise.js';
+import { aimAtMember } from '../../triage/advise.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
   findLocal,
@@ -50,10 +50,10 @@ export function placeStep(
 function aimAt(command: EtcdscopeCommand, etcd: HostEtcd): TypedCommand {
   const here = { ...command, target: 'this-host' } as const;
   if (command.words[0] === 'repair') {
-    return { ...here, words: [...here.words, '--data-dir', etcd.dataDirectory ?? 'DIRECTORY'] };
+    return { ...here, words: [...here.words, ...selectMember(etcd)] };
   }
   return worksOnHost({ ...command, target: 'examined' })
-    ? selectMember(here, etcd)
+    ? aimAtMember(here, etcd)
     : { ...command, target: 'examined', endpoints: etcd.clientUrls.slice(0, 1) };
 }
 
@@ -70,7 +70,7 @@ function replaceData(view: ClusterEvidence, words: readonly string[], afterStart
   if (etcd === undefined) {
     return [];
   }
-  const command = selectMember(onThisHost(...words), etcd);
+  const command = aimAtMember(onThisHost(...words), etcd);
   if (listStartCommands(etcd, 'stopped').length > 0) {
     return runWhileStopped(etcd, { command, isGuarded: false, ...(afterStart && { afterStart }) });
   }
@@ -110,12 +110,12 @@ export function selectInGuide(guide: RecoveryGuide, view: ClusterEvidence): Reco
     return guide;
   }
   const inText = (text: Text | Part): Text =>
-    mapCommands(joinTexts([text]), (command) => selectMember(command, etcd));
+    mapCommands(joinTexts([text]), (command) => aimAtMember(command, etcd));
   const inLine = (line: ScriptLine): ScriptLine => {
     if (isComment(line)) {
       return comment(inText(line.comment));
     }
-    return typeof line === 'object' && 'program' in line ? selectMember(line, etcd) : line;
+    return typeof line === 'object' && 'program' in line ? aimAtMember(line, etcd) : line;
   };
   const inProcedure = ({ title, steps }: RecoveryProcedure): RecoveryProcedure => ({
     title,

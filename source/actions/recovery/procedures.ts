@@ -18,7 +18,7 @@ import { warnOfEarlierRevision } from '../../etcd/snapshots/revision-bump.js';
 import { message } from '../../messages/message.js';
 import { comment, type Script } from '../../messages/script.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
-import { listSafeStartCommands, listWalMoveCommands, selectMember } from '../../triage/advise.js';
+import { aimAtMember, listSafeStartCommands, listWalMoveCommands } from '../../triage/advise.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findVoters, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
 import {
@@ -241,7 +241,7 @@ export const describeRejoinProcedure = (
   const text = `Here${etcd === undefined ? '' : `, for ${nameLocal(evidence)}`}: this compares the data of both sides, and says how to stop etcd first`;
   return {
     title: `Join the cluster of ${formatList(memberNames.map(safeText))}`,
-    steps: [{ text, lines: [etcd === undefined ? rejoin : selectMember(rejoin, etcd)] }],
+    steps: [{ text, lines: [etcd === undefined ? rejoin : aimAtMember(rejoin, etcd)] }],
   };
 };
 

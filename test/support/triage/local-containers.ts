@@ -45,7 +45,6 @@ export const containerOf = (
       name: `app-m${ordinal}-1`,
       log: { kind: 'file', path: `/logs/m${ordinal}` },
       canStop: true,
-      ...(state === 'paused' && { isPaused: true }),
     },
   },
   container: {

@@ -14,7 +14,7 @@ import type { RuleId } from '../../result/rule-id.js';
 import { isProblem, sortWorstFirst } from '../../result/severity.js';
 import { mapAdvice } from '../advice.js';
 import { listStartable } from '../start/local-starts.js';
-import { selectMember } from '../steps/select-member.js';
+import { aimAtMember } from '../steps/select-member.js';
 
 /** The rules that judge one installation, whatever the subject of a finding is. */
 const localRules: readonly RuleId[] = [
@@ -74,7 +74,7 @@ function addMember<Id extends RuleId>(finding: Finding<Id>, view: ClusterEvidenc
     const runner = member && describeRunner(member);
     return runner === undefined || facts.includes(runner) ? [] : `${nameLocal(each)}: ${runner}`;
   });
-  const select = (command: TypedCommand): TypedCommand => selectMember(command, etcd);
+  const select = (command: TypedCommand): TypedCommand => aimAtMember(command, etcd);
   return {
     ...mapAdvice(finding, (text) => mapCommands(text, select), select),
     evidence: listFacts(runners, finding.evidence),
