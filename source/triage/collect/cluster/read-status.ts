@@ -214,7 +214,10 @@ async function probeMember(
   const advertised = await Promise.all(urls.map((endpoint) => probeEndpoint(context, endpoint)));
   const direct = advertised.find((result) => isMember(result, listed, clusterId));
   // The URL that a container advertises may lead nowhere, such as 0.0.0.0.
-  const localUrl = direct ? undefined : await context.client.localRoutes?.findClientUrl(listed.peerUrls);
+  const localUrl =
+    direct || isListedAsNew(listed)
+      ? undefined
+      : await context.client.localRoutes?.findClientUrl(listed.peerUrls);
   const local =
     localUrl === undefined
       ? []
