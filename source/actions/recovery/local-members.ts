@@ -1,5 +1,6 @@
 /** The guide for a host with several members, whose data can be compared even while they are stopped. */
 
+import { compareHostNames } from '../../base/text/natural-order.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/script.js';
 import { supervisorOf } from '../../etcd/distributions/registry.js';
 import { hasNoKeys, isAhead } from '../../etcd/identity/choose-side.js';
@@ -66,7 +67,7 @@ import { beforeChoice, describeStop } from './split-brain.js';
 import { describeRejoining } from './steps.js';
 
 export const describeLocalMember = (view: ClusterEvidence, isBest: boolean): string =>
-  `${nameLocal(view)}${isBest ? ' (the data to keep)' : ''}: ${describeLocalState(view)}`;
+  `${nameLocal(view)}${isBest ? ' (keep its data)' : ''}: ${describeLocalState(view)}`;
 
 /** Undefined unless a quorum has, or could get, other data than a local member. */
 export function describeLocalSides(evidence: ClusterEvidence): RecoveryGuide | undefined {
@@ -85,10 +86,10 @@ export function describeLocalSides(evidence: ClusterEvidence): RecoveryGuide | u
     title:
       kept === undefined
         ? 'members hold different data'
-        : `${names} the data to keep, and ${nameLocals(others.flatMap(({ views }) => views))} other data`,
-    members: listLocalViews(evidence).map((view) =>
-      describeLocalMember(view, view.focus === kept?.newest.focus),
-    ),
+        : `members hold different data, and ${names} the data to keep`,
+    members: listLocalViews(evidence)
+      .map((view) => describeLocalMember(view, view.focus === kept?.newest.focus))
+      .toSorted(compareHostNames),
     best: kept && nameLocal(kept.newest),
     first: [
       ...(kept === undefined ? beforeChoice : [beforeChoice[0]]),

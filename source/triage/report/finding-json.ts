@@ -29,6 +29,7 @@ export function findingJson(
     awaitsOperator: _awaitsOperator,
     suspects: _suspects,
     followsUpgrade: _followsUpgrade,
+    installation: _installation,
     change,
     link,
     ...finding

@@ -29,7 +29,7 @@ import { diskSpaceRule } from './disk/disk-space.js';
 import { diskSpeedRule } from './disk/disk-speed.js';
 import { putMountFirst } from './disk/mount-fault.js';
 import { adviseClockFirst } from './host/clock.js';
-import { chooseLink, joinLocalFindings } from './host/local-members.js';
+import { chooseLink, joinLocalFindings, listLinkViews } from './host/local-members.js';
 import { findFaults, judgeLink } from './link.js';
 import { consensusLink } from './links/consensus.js';
 import { hostLink } from './links/host.js';
@@ -187,7 +187,9 @@ function rankFinding(finding: Finding, all: readonly Finding[]): number {
 /** A store without Raft has no links, and the links of a replaced cluster cannot be observed. */
 export const buildEtcdChain = (evidence: ClusterEvidence, findings: readonly Finding[]): Chain =>
   (evidence.sqlStore ?? evidence.replacedBy) === undefined
-    ? links.map((link) => chooseLink(listLocalViews(evidence).map((view) => judgeLink(link, view, findings))))
+    ? links.map((link) =>
+        chooseLink(listLinkViews(evidence, link.id).map((view) => judgeLink(link, view, findings))),
+      )
     : [];
 
 /**

@@ -16,11 +16,10 @@ import type { ClusterEvidence, DataCheck, HashedMember } from '../../evidence/cl
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { labelOf } from '../../evidence/cluster/responding-members.js';
 import { chooseDataSide, listDataSides } from '../../evidence/data-directories/local-data.js';
-import { listLocalViews } from '../../evidence/host/own-member.js';
-import { nameLocal, nameLocals } from '../../evidence/host/shared-host.js';
+import { nameLocals } from '../../evidence/host/shared-host.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
-import { describeLocalState, hasRivalData } from '../start/local-starts.js';
+import { describeLocalMembers, hasRivalData } from '../start/local-starts.js';
 import { suggestRecover } from '../steps/advised-commands.js';
 
 export const dataRule = defineRule('data', 'storage', ['data-differs'], judgeData, {
@@ -50,7 +49,7 @@ function reportLocalDifference(evidence: ClusterEvidence): Verdict<'data-differs
     code: 'data-differs',
     title: `members hold different data${keeper ?? ''}`,
     why: 'the members that form the next quorum overwrite the data of the others. The majority is not automatically right',
-    evidence: listLocalViews(evidence).map((view) => `${nameLocal(view)}: ${describeLocalState(view)}`),
+    evidence: describeLocalMembers(evidence),
     ...suggestRecover('start no member, and choose which data to keep: the recover command shows the steps'),
   };
 }

@@ -154,8 +154,7 @@ function judgeDownVoters(evidence: ClusterEvidence, down: Group<MemberEvidence>)
 
 /** Recommends no replacement, because the members may be healthy. */
 function reportUnreachable(evidence: ClusterEvidence, hidden: Group<MemberEvidence>): Verdict<Code> {
-  const [object, hosts] = hidden.length === 1 ? ['it', 'its host'] : ['them', 'their hosts'];
-  const host = nameHostOf(evidence, hidden, hosts);
+  const [object, host] = hidden.length === 1 ? ['it', 'its host'] : ['them', 'their hosts'];
   const { status, log } = commandsOf(evidence, hidden);
   const isOnMember = findHostEtcd(evidence) !== undefined;
   const contacts = hidden.map(({ id }) => findMembersInContact(evidence, id));
@@ -174,6 +173,9 @@ function reportUnreachable(evidence: ClusterEvidence, hidden: Group<MemberEviden
       : `this host cannot reach ${object}, so etcdscope cannot judge ${object}`,
     evidence: describeFailures(hidden),
     next: message`${isOnMember ? message`run ${onOtherHost('triage')} on ${host}, which shows whether etcd still accepts connections. If it does, check the firewall and the route to ${formatAddresses(hidden)}` : `run etcdscope on a host that reaches ${formatAddresses(hidden)}, or name more endpoints with --endpoints`}. If that does not help, check etcd on ${host}: ${status}; read its log: ${log}`,
+    ...(hidden.every((member) => belongsHere(evidence, member)) && {
+      next: describeFirstChecks(evidence, hidden),
+    }),
   };
 }
 

@@ -6,10 +6,11 @@ import type { TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { formatFacts, listFacts } from '../../evidence/facts.js';
-import { findLocal, listLocalViews } from '../../evidence/host/own-member.js';
+import { findLocal, findServingOnHost, listLocalViews } from '../../evidence/host/own-member.js';
 import { nameLocal } from '../../evidence/host/shared-host.js';
 import type { Link } from '../../result/chain.js';
 import { type Finding, isAbout, wholeCluster } from '../../result/finding.js';
+import type { LinkId } from '../../result/links.js';
 import type { RuleId } from '../../result/rule-id.js';
 import { isProblem, sortWorstFirst } from '../../result/severity.js';
 import { mapAdvice } from '../advice.js';
@@ -95,6 +96,12 @@ function addName<Id extends RuleId>(finding: Finding<Id>, name: string): Finding
   }
   const subject = finding.subject === wholeCluster ? name : finding.subject;
   return { ...finding, subject, title: `${name}: ${finding.title}` };
+}
+
+/** Only a member that serves can prove the membership, which is the same for all. */
+export function listLinkViews(evidence: ClusterEvidence, link: LinkId): readonly ClusterEvidence[] {
+  const serving = listLocalViews(evidence).filter(findServingOnHost);
+  return link === 'membership' && serving.length > 0 ? serving : listLocalViews(evidence);
 }
 
 /** A link is proven only if it is proven for each installation. A broken link is labeled with the member that breaks it. */

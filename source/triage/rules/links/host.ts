@@ -1,9 +1,15 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { describeRunner } from '../../../etcd/distributions/runner-name.js';
 import { findFailure, findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
-import { findHostEtcd, findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
+import {
+  findHostEtcd,
+  findLocal,
+  findServingOnHost,
+  hasSeveralLocal,
+} from '../../evidence/host/own-member.js';
 import type { Proof } from '../../result/chain.js';
 import { clockRule } from '../host/clock.js';
 import { repairRule } from '../host/repair.js';
@@ -37,6 +43,11 @@ function proveHost(evidence: ClusterEvidence): Proof {
     return findDownMember(evidence)?.isRunning === false
       ? proven(`systemd runs, and ${inactiveUnit} is stopped; the disks have space`)
       : unchecked(`${inactiveUnit} is not active`);
+  }
+  const runner =
+    hasSeveralLocal(evidence) && etcd?.container !== undefined ? describeRunner(etcd) : undefined;
+  if (runner !== undefined && findServingOnHost(evidence) === undefined) {
+    return proven(`${runner}; the disks have space`);
   }
   const hasContainer =
     distributionOf(etcd?.installation).isContainer && findServingOnHost(evidence) !== undefined;

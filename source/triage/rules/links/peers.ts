@@ -1,7 +1,7 @@
-import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { isRunning } from '../../evidence/cluster/responding-members.js';
+import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { findVoters, isRunning } from '../../evidence/cluster/responding-members.js';
 import { isListComplete } from '../../evidence/host/down-member.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findHostEtcd, findMemberOnHost, hasSeveralLocal } from '../../evidence/host/own-member.js';
 import { listReachedMembers } from '../../evidence/peers/answers.js';
 import type { Proof } from '../../result/chain.js';
 import { nothingToCheck, proven, unchecked } from '../link.js';
@@ -33,6 +33,16 @@ function provePeers(evidence: ClusterEvidence): Proof {
   }
   if (listConnections(evidence).length > 0) {
     return proven('the metrics show that the members are connected to each other');
+  }
+  // The peer ports of containers with their own network are not probed, and the metrics of a new member do not count.
+  const servesReads = ({ id }: MemberEvidence) =>
+    evidence.memberReads?.some((read) => read.id === id && read.result.known);
+  if (
+    hasSeveralLocal(evidence) &&
+    findHostEtcd(evidence)?.container?.hasOwnNetwork &&
+    findVoters(evidence).every(servesReads)
+  ) {
+    return proven('each voting member reaches the leader');
   }
   // Only the host of a member can try the peer URLs.
   return (own === undefined ? nothingToCheck : unchecked)(

@@ -7,6 +7,7 @@ import type { Timeline } from '../../../keyspace/history/timeline/timeline.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { listStatuses, memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findLocal, findMemberOnHost, listLocalViews } from '../../evidence/host/own-member.js';
+import { findSharedView } from '../../evidence/host/shared-host.js';
 import { describeRecordedEnd, findContainerEnd, type LoggedLeader } from '../../evidence/logs/runs.js';
 import { findClockAheadMs } from './probed-sightings.js';
 import {
@@ -82,8 +83,10 @@ function seeMemberRecord(evidence: ClusterEvidence): RecordedSightings {
       if (peerId === undefined) {
         return { ...span, member: keyOf(member), witness: 'self' };
       }
-      // A member that was removed ends by itself.
-      return evidence.members.some(({ id }) => id === peerId)
+      // A member that was removed ends by itself, and a local member has a record of its own.
+      return evidence.members.some(
+        (each) => each.id === peerId && findSharedView(evidence, each) === undefined,
+      )
         ? { ...span, member: peerId, witness: 'peer' }
         : [];
     });

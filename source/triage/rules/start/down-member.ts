@@ -43,7 +43,6 @@ import {
   findLocal,
   hasSeveralLocal,
   isManagedCluster,
-  listLocalViews,
   listOwnPeerUrls,
 } from '../../evidence/host/own-member.js';
 import { nameLocal, nameLocals, nameOwn } from '../../evidence/host/shared-host.js';
@@ -69,7 +68,7 @@ import {
   listSafeStartCommands,
 } from '../steps/member-commands.js';
 import { adviseUpgradeOfCrashed } from '../steps/upgrade-crashed.js';
-import { describeLocalState, suggestLocalStarts } from './local-starts.js';
+import { describeLocalMembers, suggestLocalStarts } from './local-starts.js';
 
 const directoryOf = ({ etcd }: DownMember): string => safeText(etcd.dataDirectory ?? '');
 
@@ -121,7 +120,7 @@ function describeLostCluster(evidence: ClusterEvidence): Partial<Verdict<HostMem
         ? `${name} has the data: ${names} began again as an empty cluster`
         : `${name} has other data than ${names}`,
     why: `clients read and write a cluster that lacks the data of ${name}. A start of ${name} next to it can destroy that data`,
-    evidence: listLocalViews(evidence).map((view) => `${nameLocal(view)}: ${describeLocalState(view)}`),
+    evidence: describeLocalMembers(evidence),
   };
 }
 

@@ -1,5 +1,6 @@
 /** Advice for a host with several members while no quorum responds. */
 
+import { compareHostNames } from '../../../base/text/natural-order.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import { describeRunner } from '../../../etcd/distributions/runner-name.js';
 import { hasNoKeys } from '../../../etcd/identity/choose-side.js';
@@ -15,7 +16,7 @@ import {
 } from '../../evidence/data-directories/local-data.js';
 import { hasNoWrites } from '../../evidence/data-directories/own-data.js';
 import { nameOf } from '../../evidence/host/down-member.js';
-import { findLocal } from '../../evidence/host/own-member.js';
+import { findLocal, listLocalViews } from '../../evidence/host/own-member.js';
 import { type LocalDown, listLocalDown, nameLocal, nameLocals } from '../../evidence/host/shared-host.js';
 import { listStartDoubts } from '../../evidence/start/start-doubt.js';
 import type { Advice } from '../../result/finding.js';
@@ -26,6 +27,12 @@ import { commandsOf, describeFirstChecks, listSafeStartCommands } from '../steps
 /** One fact for each local member that does not serve: its container, unit or process, and its data. */
 export const describeLocalDown = (evidence: ClusterEvidence): readonly string[] =>
   listLocalDown(evidence).map(({ view }) => `${nameLocal(view)}: ${describeLocalState(view)}`);
+
+/** One fact for each local member, sorted by name. */
+export const describeLocalMembers = (evidence: ClusterEvidence): readonly string[] =>
+  listLocalViews(evidence)
+    .map((view) => `${nameLocal(view)}: ${describeLocalState(view)}`)
+    .toSorted(compareHostNames);
 
 /** For example `revision 21; the container app-etcd1-1 is stopped`. */
 export function describeLocalState(view: ClusterEvidence): string {
