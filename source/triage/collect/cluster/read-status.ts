@@ -200,6 +200,28 @@ async function probeEndpoint(context: ProbeContext, endpoint: string): Promise<E
   return { endpoint, status: await requestStatus(context, endpoint) };
 }
 
+/** A local member also gets a URL that leads to it, because a container may advertise one such as 0.0.0.0. */
+async function probeOwnUrls(
+  context: ProbeContext,
+  listed: KnownMember,
+  urls: readonly string[],
+  clusterId: bigint | undefined,
+) {
+  const findLocalUrl = () => context.client.localRoutes?.findClientUrl(listed.peerUrls);
+  if (!urls.every((url) => context.client.endpoints.includes(url))) {
+    // The search for a local member must not use up the timeout of its probe.
+    await findLocalUrl();
+  }
+  const advertised = await Promise.all(urls.map((endpoint) => probeEndpoint(context, endpoint)));
+  const direct = advertised.find((result) => isMember(result, listed, clusterId));
+  const localUrl = direct || isListedAsNew(listed) ? undefined : await findLocalUrl();
+  if (localUrl === undefined) {
+    return { advertised, direct, local: [] };
+  }
+  const asked = advertised.find(({ endpoint }) => endpoint === localUrl);
+  return { advertised, direct, local: [asked ?? (await probeEndpoint(context, localUrl))] };
+}
+
 async function probeMember(
   context: ProbeContext,
   listed: KnownMember,
@@ -211,20 +233,7 @@ async function probeMember(
   const urls = listed.clientUrls.every(isPlain)
     ? listed.clientUrls
     : listed.clientUrls.filter((url) => !isPlain(url));
-  const advertised = await Promise.all(urls.map((endpoint) => probeEndpoint(context, endpoint)));
-  const direct = advertised.find((result) => isMember(result, listed, clusterId));
-  // The URL that a container advertises may lead nowhere, such as 0.0.0.0.
-  const localUrl =
-    direct || isListedAsNew(listed)
-      ? undefined
-      : await context.client.localRoutes?.findClientUrl(listed.peerUrls);
-  const local =
-    localUrl === undefined
-      ? []
-      : [
-          advertised.find(({ endpoint }) => endpoint === localUrl) ??
-            (await probeEndpoint(context, localUrl)),
-        ];
+  const { advertised, direct, local } = await probeOwnUrls(context, listed, urls, clusterId);
   const indirect =
     direct ??
     [...local, ...(await Promise.all(pending))].find((result) => isMember(result, listed, clusterId));

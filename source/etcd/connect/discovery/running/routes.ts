@@ -136,13 +136,14 @@ interface Reading {
 }
 
 /** The ages at which the host is read again: for a member that does not run, and for an address of no local member. */
-const ageMaxMs = { down: 1_000, unknown: 30_000 };
+const ageMaxMs = { down: 2_000, unknown: 30_000 };
 
 /** Keeps the routes of one connection current. It stays with the members that it has found first. */
 export class RouteTable implements LocalRoutes {
   readonly reachedUrls: Map<string, ReachedUrl>;
   readonly #source: RouteSource;
   #first: LocalCluster | undefined;
+  #finished: Reading | undefined;
   #latest: { readonly reading: Promise<Reading>; atMs: number };
 
   constructor(source: RouteSource) {
@@ -183,17 +184,16 @@ export class RouteTable implements LocalRoutes {
   /** A reading stays valid for a member as long as its process lives. */
   async #readFor(findMember: (cluster: LocalCluster) => MemberInstance | undefined): Promise<Reading> {
     const latest = this.#latest;
-    const reading = await latest.reading;
+    // The reading that a stopped member has caused must not delay the others.
+    const reading = this.#finished ?? (await latest.reading);
     const [member] = [reading.cluster, this.#first].flatMap((each) => (each && findMember(each)) ?? []);
     const pid = member?.program?.pid;
     if (pid !== undefined && (await this.#source.openHost().exists(`/proc/${pid}`))) {
       return reading;
     }
     const isOld = performance.now() - latest.atMs > ageMaxMs[member === undefined ? 'unknown' : 'down'];
-    if (
-      this.#latest === latest &&
-      (isOld || reading.cluster?.members.some((each) => each === member && pid))
-    ) {
+    const hasEnded = pid !== undefined && reading.cluster?.members.some((each) => each === member) === true;
+    if ((isOld || hasEnded) && (await latest.reading) === reading && this.#latest === latest) {
       this.#latest = this.#startReading(this.#source.openHost());
     }
     return this.#latest.reading;
@@ -202,7 +202,8 @@ export class RouteTable implements LocalRoutes {
   #startReading(host: HostFiles) {
     const reading = ignoreFailedReads(() => this.#read(host)).catch(() => ({ host, cluster: undefined }));
     const started = { reading, atMs: performance.now() };
-    void reading.then(() => {
+    void reading.then((finished) => {
+      this.#finished = finished;
       started.atMs = performance.now();
     });
     return started;
