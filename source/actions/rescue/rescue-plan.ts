@@ -108,13 +108,14 @@ function describeSources(facts: RescueFacts): readonly string[] {
 function describeEffects(facts: RescueFacts): readonly string[] {
   const { situation, keptName } = facts;
   const { member, own, others } = situation;
+  const joining = others.every(({ local }) => local) ? 'afterwards' : 'with the command that is printed at the end';
   return [
     `Builds a new data directory from ${nameSource(facts)}, ${describeSettings(member)}.`,
     'Verifies it: its checksum, revision and keys must match the source.',
     `Probes the other members again, then swaps the directories. The old data stays in ${describeKept(member, keptName)}.`,
     others.length === 0
       ? `${own.label} then starts with a new cluster id.`
-      : `${own.label} then starts as a cluster of one with a new id. Do this on one host only. ${namesOf(others)} must not start on the old data: they join with the command that is printed at the end.`,
+      : `${own.label} then starts as a cluster of one with a new id. Do this on one host only. ${namesOf(others)} must not start on the old data: they join ${joining}.`,
     ...describeLoss(facts),
     ...describeBump(facts),
   ];
