@@ -46,7 +46,10 @@ export function adviseNewContainers<T extends Finding>(finding: T, view: Cluster
   );
   return {
     ...finding,
-    next: addNote(next, describePlaces(containers)),
+    // The last step starts the member.
+    next: commands.some(findRestarted)
+      ? listSteps(next).toSpliced(-1, 0, describePlaces(containers))
+      : addNote(next, describePlaces(containers)),
     commands: commands.flatMap((command) => {
       const replaced = replace(command);
       return replaced === undefined ? [] : { ...command, ...replaced };
