@@ -79,7 +79,6 @@ export function findNewestLocal(evidence: ClusterEvidence): ClusterEvidence | un
 
 /** True if this host's member has keys, and local members that serve have another history. */
 export const contradictsServing = (view: ClusterEvidence): boolean =>
-  !hasNoWrites(view) &&
   listLocalViews(view).some(
-    (other) => describeLocalData(other)?.isServing === true && findConflict(view, other) !== undefined,
-  );
+    (other) => findConflict(view, other) !== undefined && describeLocalData(other)?.isServing === true,
+  ) && !hasNoWrites(view);
