@@ -225,7 +225,7 @@ export function checkOthers(situation: Situation): readonly PlanCheck[] {
     ),
     ...caution(
       stopped,
-      'on this host. If a quorum can be started on its data, do that instead: nothing is lost then',
+      'on this host too. If a quorum can start on intact data, do that instead: nothing is lost then',
     ),
     ...caution(
       unreachable,

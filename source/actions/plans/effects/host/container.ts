@@ -3,6 +3,7 @@
 import { safeText } from '../../../../base/text/safe-text.js';
 import { keyOf } from '../../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
+import { findViewByKey } from '../../../../triage/evidence/host/own-member.js';
 import { explainOtherUser, listOthersOnData } from '../../data-users.js';
 import type { PlanCheck } from '../../plan.js';
 import { failCheck } from '../../plan-checks.js';
@@ -34,8 +35,9 @@ export async function checkDataUsers({ files, etcd, cluster }: HostContext): Pro
   if (user !== undefined) {
     return [failCheck(`${user}: stop it first`)];
   }
-  const keys = (cluster?.installations ?? []).flatMap((each) => each.etcd ?? []).map(keyOf);
-  const twin = etcd.container.state === 'stopped' && others.find((each) => keys.includes(keyOf(each)));
+  const twin =
+    etcd.container.state === 'stopped' &&
+    others.find((each) => cluster && findViewByKey(cluster, keyOf(each)));
   return twin
     ? [
         failCheck(

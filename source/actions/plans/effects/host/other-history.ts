@@ -43,7 +43,7 @@ export function explainOtherHistory(view: ClusterEvidence): string | undefined {
   if (running.length > 0) {
     return `${nameLocals(running)} ${running.length === 1 ? 'runs' : 'run'} on data with another history`;
   }
-  const { clusterId } = describeLocalData(view) ?? {};
+  const clusterId = describeLocalData(view)?.clusterId;
   // Members with the same ids accept each other's messages, so each start of the others would mix both histories.
   const twins = others.find(
     ({ newest, views }) =>

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import type { PlanCheck } from '../../../../../../source/actions/plans/plan.js';
+import { isDataInUse } from '../../../../../../source/actions/rescue/data-in-use.js';
 import { keyOf } from '../../../../../../source/etcd/distributions/installation.js';
 import type { HostEffect } from '../../../../../../source/etcd/distributions/steps/host-effect.js';
+import { machineHostFiles } from '../../../../../../source/host/host-files.js';
 import type { ClusterEvidence } from '../../../../../../source/triage/evidence/cluster/evidence.js';
 import { composeHost, containerOf } from '../../../../../support/triage/local-containers.js';
 import { test } from '../../../../../support/untimed-test.js';
@@ -83,7 +85,7 @@ async function checkStartOf(ordinal: number, cluster: ClusterEvidence, ...effect
   const onMember = [...effects, start].map(
     (effect) => ({ kind: 'on-other-member', member, effects: [effect] }) as const,
   );
-  return listFailed(await checkOnHost(onMember, { cluster }));
+  return listFailed(await checkOnHost([{ kind: 'restarts-api-server' }, ...onMember], { cluster }));
 }
 
 test('no member starts next to members that began again, whether they serve, run or are stopped', async () => {
@@ -124,4 +126,12 @@ test('a step for another member fails if that member is gone', async () => {
     'failed',
     /app-m3-1 is no longer/u,
   ]);
+});
+
+test('the data of a container in a restart loop is in use, although no process has it', async (t) => {
+  for (const isRestarting of [true, false]) {
+    const { root } = await createHost(t, describeContainer('app-m1-1', '/volumes/m1', isRestarting));
+    const member = { directories: { data: `${root}/volumes/m1`, wal: undefined }, etcd: undefined };
+    assert.equal(await isDataInUse(member, machineHostFiles(root)), isRestarting);
+  }
 });
