@@ -215,3 +215,14 @@ test('members that cannot be stopped by a command get steps that name each of th
     ],
   );
 });
+
+test('a stopped container without a volume is started, and its member is not replaced', () => {
+  const evidence = composeHost({}, {}, stopped);
+  const installations = evidence.installations?.map(({ etcd, ...local }) => ({
+    ...local,
+    etcd: etcd && { ...etcd, dataDirectory: undefined },
+  }));
+  const { next } = findProblem({ ...evidence, installations }, 'member-down');
+  assert.match(next, /docker start app-m3-1$/u);
+  assert.doesNotMatch(next, /member replace/u);
+});

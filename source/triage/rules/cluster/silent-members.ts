@@ -3,6 +3,7 @@ import { formatList } from '../../../base/text/format-list.js';
 import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
+import { listStartCommands } from '../../../etcd/distributions/printed-steps.js';
 import { findValidityState } from '../../../host/credentials/validity.js';
 import { findFailure, findValue, type ProbeFailureReason } from '../../../host/probe-result.js';
 import { message, setting, type Text } from '../../../messages/message.js';
@@ -31,8 +32,8 @@ import {
   quorumSize,
 } from '../../evidence/cluster/responding-members.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
-import { findHostEtcd } from '../../evidence/host/own-member.js';
-import { belongsHere, nameHostOf } from '../../evidence/host/shared-host.js';
+import { findHostEtcd, findLocal } from '../../evidence/host/own-member.js';
+import { belongsHere, findSharedView, nameHostOf } from '../../evidence/host/shared-host.js';
 import { describeAbsence, findPeerRow, isAnswering } from '../../evidence/peers/answers.js';
 import { listBrokenPaths } from '../../evidence/peers/broken-paths.js';
 import { type Advice, joinSteps } from '../../result/finding.js';
@@ -149,6 +150,23 @@ function judgeDownVoters(evidence: ClusterEvidence, down: Group<MemberEvidence>)
     next: joinSteps(message`on ${host}, ${check}`, isSilent ? ifRunning : '', replacement.next),
     commands: replacement.commands,
     ...(isAnswering(evidence, down[0]) && { next: examineRunning(down), commands: [] }),
+    ...suggestContainerStart(evidence, down),
+  };
+}
+
+/** A container without a volume has no known data directory, so `findDownMember` does not report it. */
+function suggestContainerStart(evidence: ClusterEvidence, down: Group<MemberEvidence>): Advice | undefined {
+  const startable = down
+    .flatMap((member) => findLocal(findSharedView(evidence, member))?.etcd ?? [])
+    .filter(
+      ({ container, forceNewClusterIn }) => container?.state === 'stopped' && forceNewClusterIn === undefined,
+    );
+  if (startable.length < down.length || !evidence.quorumRead.known) {
+    return undefined;
+  }
+  return {
+    next: `start ${namesOf(down)}. Do not remove a container: without a volume, the data of its member is inside it`,
+    commands: startable.flatMap((etcd) => listStartCommands(etcd, 'down')),
   };
 }
 
