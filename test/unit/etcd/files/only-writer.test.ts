@@ -23,8 +23,9 @@ const ownFiles = [
   'triage/collect/backups/stores/store-memory.ts',
 ];
 /** These write into the directory of a stopped member, under a plan that has checked its disk. */
-const repairs = ['prepare-rejoin', 'salvage-record', 'swap'].map((name) => `actions/rescue/${name}.ts`);
-const repairs = ['replace-data', 'salvage-record', 'swap'].map((name) => `actions/rescue/${name}.ts`);
+const repairs = ['prepare-rejoin', 'replace-data', 'salvage-record', 'swap'].map(
+  (name) => `actions/rescue/${name}.ts`,
+);
 /** These open a file themselves, and write to it through a guard. */
 const guarded = [
   'base/debug/bounded-file.ts',
