@@ -33,6 +33,9 @@ const buildKine = 'scripts/build-kine.sh';
 /** A multiple of the length of each list of versions, so that all versions of a list get as many turns. */
 const versionTurns = 12;
 
+/** Each file there boots a host, and mostly waits for elections and repairs. */
+const realHostFolder = 'test/stress/real-hosts/one-host/';
+
 const hazardCellCount = 120;
 const repairCount = 6;
 
@@ -110,8 +113,7 @@ function listFileEntries({ commit, editedFiles }: Choice): Entry[] {
     get builds() {
       return listBuilds(file);
     },
-    weight: 1,
-    limitMinutes: 25,
+    ...(file.startsWith(realHostFolder) ? { weight: 2, limitMinutes: 20 } : { weight: 1, limitMinutes: 25 }),
   }));
 }
 

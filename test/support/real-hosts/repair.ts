@@ -9,7 +9,11 @@ import type { LabKind } from './kinds.js';
 import { findLabObstacle, hostTimeoutScale, Lab, type RealHost, releasedProgram } from './lab.js';
 
 /** Boots hosts that end with the test. Undefined if the test is skipped. */
-export async function startHosts(t: TestContext, count: number, kind?: LabKind): Promise<Lab | undefined> {
+export async function startHosts(
+  t: TestContext,
+  count: number,
+  kind?: Pick<LabKind, 'installLayer'>,
+): Promise<Lab | undefined> {
   const program = process.env['ETCDSCOPE_PROGRAM'] ?? releasedProgram;
   const obstacle = findLabObstacle(program);
   if (obstacle !== undefined) {
