@@ -51,9 +51,20 @@ test('layouts of Compose files', async (t) => {
     await assertWhole(cluster);
   });
 
-  await t.test('Bitnami: three without ports or volumes are healthy', async (t) => {
-    await checkHealthy(await startCluster(t, describeProject(host, 'app', ofBitnami('no-volumes'))));
-  });
+  await t.test(
+    'Bitnami: three without ports or volumes are healthy, and triage says how to start one',
+    async (t) => {
+      const cluster = await startCluster(t, describeProject(host, 'app', ofBitnami('no-volumes')));
+      await checkHealthy(cluster);
+      const member = findMember(cluster, 2);
+      await host.runAsRoot(member.commands.stop);
+      const triage = await runTriage(cluster);
+      assertHeadline(triage, 'member-down', member.name);
+      assertNamesOnly(cluster, triage, member);
+      await host.run(triage.commands.join(' && '));
+      await assertWhole(cluster);
+    },
+  );
 
   const clusters = [
     ['etcd: three with bind mounts', ofEtcd, 'stopped', checkOneStopped],
