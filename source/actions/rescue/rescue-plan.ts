@@ -108,7 +108,9 @@ function describeSources(facts: RescueFacts): readonly string[] {
 function describeEffects(facts: RescueFacts): readonly string[] {
   const { situation, keptName } = facts;
   const { member, own, others } = situation;
-  const joining = others.every(({ local }) => local) ? 'afterwards' : 'with the command that is printed at the end';
+  const joining = others.every(({ local }) => local)
+    ? 'afterwards'
+    : 'with the command that is printed at the end';
   return [
     `Builds a new data directory from ${nameSource(facts)}, ${describeSettings(member)}.`,
     'Verifies it: its checksum, revision and keys must match the source.',
