@@ -40,6 +40,7 @@ import { findSilentEndpoints } from '../../triage/evidence/cluster/silent-endpoi
 import { hasNoWrites } from '../../triage/evidence/data-directories/own-data.js';
 import { formatFacts } from '../../triage/evidence/facts.js';
 import { findDownMember, isDamaged, isListComplete } from '../../triage/evidence/host/down-member.js';
+import { isLocalDown } from '../../triage/evidence/host/local-down.js';
 import { isMissingHere } from '../../triage/evidence/host/missing-member.js';
 import {
   findHostEtcd,
@@ -54,7 +55,6 @@ import {
   belongsHere,
   findSharedView,
   focusOnFailure,
-  isLocalDown,
   nameHostOf,
   nameLocal,
   nameOwn,

@@ -38,6 +38,7 @@ import {
 } from '../../triage/evidence/data-directories/local-data.js';
 import { hasNoWrites } from '../../triage/evidence/data-directories/own-data.js';
 import { findDownMember } from '../../triage/evidence/host/down-member.js';
+import { type LocalDown, listLocalDown } from '../../triage/evidence/host/local-down.js';
 import { isMissingHere } from '../../triage/evidence/host/missing-member.js';
 import {
   findLocal,
@@ -46,12 +47,7 @@ import {
   findViewOf,
   listLocalViews,
 } from '../../triage/evidence/host/own-member.js';
-import {
-  type LocalDown,
-  listLocalDown,
-  nameLocal,
-  nameLocals,
-} from '../../triage/evidence/host/shared-host.js';
+import { nameLocal, nameLocals } from '../../triage/evidence/host/shared-host.js';
 import { hasCorrection } from '../../triage/evidence/start/cause.js';
 import { listStartDoubts } from '../../triage/evidence/start/start-doubt.js';
 import { joinSteps } from '../../triage/result/finding.js';

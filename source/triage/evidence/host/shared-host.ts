@@ -3,26 +3,14 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
-import { type DownMember, findDownMember } from './down-member.js';
 import { isMissingHere } from './missing-member.js';
 import { findLocal, findMemberOnHost, findViewOf, hasSeveralLocal, listLocalViews } from './own-member.js';
-
-export interface LocalDown {
-  readonly view: ClusterEvidence;
-  readonly down: DownMember;
-}
 
 /** Returns the view of a member that shares this host with other members. */
 export const findSharedView = (
   evidence: ClusterEvidence,
   member: MemberEvidence,
 ): ClusterEvidence | undefined => (hasSeveralLocal(evidence) ? findViewOf(evidence, member) : undefined);
-
-export const listLocalDown = (evidence: ClusterEvidence): readonly LocalDown[] =>
-  (hasSeveralLocal(evidence) ? listLocalViews(evidence) : []).flatMap((view) => {
-    const down = findDownMember(view);
-    return down === undefined ? [] : { view, down };
-  });
 
 /** Names the member of a view. */
 export const nameLocal = (view: ClusterEvidence): string =>
@@ -49,7 +37,3 @@ export const nameHostOf = (
 /** Returns the view of the first member that does not serve, for an output that has room for one member. */
 export const focusOnFailure = (evidence: ClusterEvidence): ClusterEvidence =>
   listLocalViews(evidence).find((view) => findLocal(view)?.start !== undefined) ?? evidence;
-
-/** False for a silent local member whose data directory is not known, such as a container without a volume. */
-export const isLocalDown = (evidence: ClusterEvidence, member: MemberEvidence): boolean =>
-  listLocalDown(evidence).some(({ down }) => down.member === member);

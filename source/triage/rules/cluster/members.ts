@@ -24,9 +24,10 @@ import {
 } from '../../evidence/cluster/responding-members.js';
 import { findSilentEndpoints } from '../../evidence/cluster/silent-endpoints.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
+import { isLocalDown } from '../../evidence/host/local-down.js';
 import { isMissingHere } from '../../evidence/host/missing-member.js';
 import { findHostEtcd, findLocal, hasSeveralLocal, listLocalViews } from '../../evidence/host/own-member.js';
-import { isLocalDown, nameHostOf } from '../../evidence/host/shared-host.js';
+import { nameHostOf } from '../../evidence/host/shared-host.js';
 import { describeAbsence, isAnswering } from '../../evidence/peers/answers.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
 import { joinSteps } from '../../result/finding.js';

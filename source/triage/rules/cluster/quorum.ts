@@ -25,8 +25,9 @@ import {
   quorumSize,
 } from '../../evidence/cluster/responding-members.js';
 import { findDownMember, nameOf } from '../../evidence/host/down-member.js';
+import { isLocalDown } from '../../evidence/host/local-down.js';
 import { findHostEtcd, isManagedCluster } from '../../evidence/host/own-member.js';
-import { isLocalDown, nameHostOf } from '../../evidence/host/shared-host.js';
+import { nameHostOf } from '../../evidence/host/shared-host.js';
 import { learnerProgress } from '../../evidence/membership/learner-progress.js';
 import { describeAbsence, isAnswering } from '../../evidence/peers/answers.js';
 import type { Advice } from '../../result/finding.js';

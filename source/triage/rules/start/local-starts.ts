@@ -16,8 +16,9 @@ import {
 } from '../../evidence/data-directories/local-data.js';
 import { hasNoWrites } from '../../evidence/data-directories/own-data.js';
 import { nameOf } from '../../evidence/host/down-member.js';
+import { type LocalDown, listLocalDown } from '../../evidence/host/local-down.js';
 import { findLocal, listLocalViews } from '../../evidence/host/own-member.js';
-import { type LocalDown, listLocalDown, nameLocal, nameLocals } from '../../evidence/host/shared-host.js';
+import { nameLocal, nameLocals } from '../../evidence/host/shared-host.js';
 import { listStartDoubts } from '../../evidence/start/start-doubt.js';
 import type { Advice } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
