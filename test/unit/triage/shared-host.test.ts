@@ -71,7 +71,8 @@ test('a paused container is unpaused, and not restarted', () => {
   const cause = checkPaused({ etcd: containerOf(2, 'paused') } as never) as StartCause;
   const { text } = findProblem(composeHost({}, { state: 'paused', causes: [cause] }, {}), 'cgroup-frozen');
   assert.match(text, /docker unpause app-m2-1/u);
-  assert.doesNotMatch(text, /stopped|docker restart/u);
+  assert.doesNotMatch(text, /stopped/u);
+  assert.deepEqual(new Set(text.match(/(?<=docker )(?!logs|ps)\w+/gu)), new Set(['unpause']));
 });
 
 test('a removed container is not looked for in the container of another member', () => {
