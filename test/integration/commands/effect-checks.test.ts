@@ -358,7 +358,8 @@ for (const version of chooseVersions(etcdVersions)) {
         await stage.run('del /a/ --prefix', { atPrompt: () => restart(true) }),
         /^refused: .*not the cluster of the plan/u,
       );
-      assert.deepEqual(await stage.read(), ['/a/2=production 0']);
+      // The test's own client may still wait for its next attempt to connect.
+      assert.deepEqual(await eventuallySucceeds('the twin responds', stage.read), ['/a/2=production 0']);
       await stage.succeed('put /b 1', { atPrompt: () => restart(false) });
     },
   );
