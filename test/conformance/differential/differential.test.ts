@@ -13,8 +13,6 @@ test(`node-core answers ${programs} random programs as etcd does`, async (t) => 
     return;
   }
   keepDataInMemory();
-  // The seeds are always the same here, so that only a change of the code can make this fail. `npm run
-  // differential` uses others.
   const firstSeed = Number(process.env['TEST_SEED'] ?? 1);
   t.diagnostic(`TEST_SEED=${firstSeed}`);
   const reports: string[] = [];

@@ -37,6 +37,11 @@ const differences: readonly Difference[] = [
       isDeepStrictEqual(withoutLeases(ours), withoutLeases(theirs)),
   },
   {
+    version: '3.7',
+    reason: 'tells everybody whether authentication is enabled, and not only root',
+    applies: (step, ours, theirs) => isCall(step, 'authStatus') && isRefused(ours) && !isError(theirs),
+  },
+  {
     version: '3.4',
     reason: 'has no storage version and downgrade in its status',
     applies: (step, ours, theirs) =>
