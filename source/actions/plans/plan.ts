@@ -283,6 +283,8 @@ export interface KeptData {
   readonly name: string;
   /** False if there is no old data, or the cluster has replaced its member. */
   readonly canReturn: boolean;
+  /** True if the old data has the id file of Bitnami's start script, which is replaced and kept too. */
+  readonly hasIdFile?: boolean;
 }
 
 /** A step of a repair: it runs a command on this host, and waits for the result. */

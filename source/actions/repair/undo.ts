@@ -6,6 +6,7 @@ import { toCommand } from '../../etcd/distributions/steps/remedy-step.js';
 import { listStoppedUnits } from '../../etcd/distributions/steps/units.js';
 import { hostCommand, type TypedCommand } from '../../messages/typed-command.js';
 import type { KeptData } from '../plans/plan.js';
+import { idFileName } from '../rescue/swap.js';
 import type { Journal } from './journal.js';
 import { listChanged, locateCopy } from './kept-files.js';
 import type { RemedyStep } from './remedy.js';
@@ -133,13 +134,14 @@ function restoreFiles(
  * Puts the old data back, and keeps the new data. This is a single command, so that a second run of the undo moves
  * nothing. It waits for the database lock, which etcd holds until it has exited.
  */
-function swapBack({ data, wal, name }: KeptData): readonly TypedCommand[] {
+function swapBack({ data, wal, name, hasIdFile }: KeptData): readonly TypedCommand[] {
   const script = [
     'cd "$1"',
     'test -d "$2/member"',
     'flock member/snap/db true',
     'mv -T --backup=numbered member "$2.undone"',
     'mv -T "$2/member" member',
+    ...(hasIdFile ? [`mv ${idFileName} "$2.undone"`, `mv "$2/${idFileName}" .`] : []),
     ...(wal === undefined
       ? []
       : ['cd "$3"', 'mkdir -p "$2.undone"', 'mv -bt "$2.undone" *.wal', 'mv "$2"/*.wal .']),

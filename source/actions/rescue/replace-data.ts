@@ -1,6 +1,5 @@
 /** The step that a rescue and a rejoin share: build new data next to the old, check once more, and swap. */
 
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { DirectoryLockedError } from '../../../node-core/ports/lock.js';
 import { realLocker } from '../../../node-core/ports/real-lock.js';
@@ -26,6 +25,7 @@ import { applyOwnership, claimForOwner, makeOwnedDirectory, type Ownership } fro
 import {
   type DataDirectories,
   finishSwap,
+  hasIdFile,
   idFileName,
   listDirectories,
   removeWork,
@@ -67,7 +67,7 @@ export function createDataStep(replacement: Replacement): DataStep {
   };
   const hasData = member.stored !== undefined || member.damage !== undefined;
   const canReturn = hasData && effects.some(({ kind }) => kind === 'creates-cluster');
-  const kept = { ...directories, name: keptName, canReturn };
+  const kept = { ...directories, name: keptName, canReturn, hasIdFile: hasIdFile(directories) };
   return createStep(
     directories,
     { source, details, effects: [...effects, ...listManifestEffects(member)], kept, ownership },
@@ -92,8 +92,8 @@ export function createDataStep(replacement: Replacement): DataStep {
   );
 }
 
-async function stageIdFile({ data }: DataDirectories, staged: DataDirectories): Promise<void> {
-  if (existsSync(join(data, idFileName))) {
+async function stageIdFile(directories: DataDirectories, staged: DataDirectories): Promise<void> {
+  if (hasIdFile(directories)) {
     const ids = await readIds(machineHostFiles('/'), {
       dataDirectory: staged.data,
       walDirectory: staged.wal,

@@ -27,7 +27,7 @@ import { checkOthers, countVoters, describeOthers, namesOf } from './rescue-chec
 import { checkSalvage, planSalvage } from './salvage-plan.js';
 import type { Situation } from './situation.js';
 import { type DataFacts, describeData } from './source-data.js';
-import { keptDirectories, listDirectories } from './swap.js';
+import { hasIdFile, idFileName, keptDirectories, listDirectories } from './swap.js';
 
 const noDamage =
   'No damage was found, but files cannot show writes that never reached the disk, or a changed byte in a record older than the WAL, which has no checksum.';
@@ -183,13 +183,15 @@ export function describeSettings({ name, peerUrls, directories: { wal }, ownersh
 export const describeKept = ({ directories }: LocalMember, keptName: string): string =>
   safeText(listDirectories(keptDirectories(directories, keptName)).join(' and '));
 
-function describeUndo({ directories: { data, wal }, stored, damage }: LocalMember, keptName: string): string {
+function describeUndo({ directories, stored, damage }: LocalMember, keptName: string): string {
+  const { data, wal } = directories;
   if (stored === undefined && damage === undefined) {
     return 'There is no old data to go back to.';
   }
   const log = wal === undefined ? '' : `, and the .wal files of ${wal} with those of ${join(wal, keptName)}`;
+  const idFile = hasIdFile(directories) ? ` Copy ${join(data, keptName, idFileName)} to ${data} too.` : '';
   return safeText(
-    `Stop etcd, and exchange ${join(data, 'member')} with ${join(data, keptName, 'member')}${log}. Writes to the new cluster are lost then.`,
+    `Stop etcd, and exchange ${join(data, 'member')} with ${join(data, keptName, 'member')}${log}.${idFile} Writes to the new cluster are lost then.`,
   );
 }
 

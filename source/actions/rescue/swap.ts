@@ -41,6 +41,8 @@ const blockerName = 'ffffffffffffffff-0000000000000000.wal';
 /** The start script of Bitnami's image keeps the member's id in this file, and fails if the cluster lacks that id. */
 export const idFileName = 'member_id';
 
+export const hasIdFile = ({ data }: DataDirectories): boolean => existsSync(join(data, idFileName));
+
 export const workDirectory = (directory: string): string => join(directory, workName);
 
 const below = ({ data, wal }: DataDirectories, ...names: readonly string[]): DataDirectories => ({
@@ -103,7 +105,7 @@ async function planRenames(directories: DataDirectories, keptName: string): Prom
   const ofData: readonly Rename[] = [
     ...(existsSync(member) ? [[member, join(data, keptName, 'member')] as const] : []),
     [join(staged.data, 'member'), member],
-    ...(existsSync(join(staged.data, idFileName))
+    ...(hasIdFile(staged)
       ? ([
           [join(data, idFileName), join(data, keptName, idFileName)],
           [join(staged.data, idFileName), join(data, idFileName)],

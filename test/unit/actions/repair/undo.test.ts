@@ -134,6 +134,20 @@ test('the undo in the plan works after the last step, and a second run of it mov
   assert.deepEqual(readFiles(false), before);
 });
 
+test('the undo puts the id file of Bitnami’s start script back, and keeps the new file', async (t) => {
+  const { journal, steps, type, readFiles } = await createHost(t, false);
+  const keptData = { ...(journal.keptData ?? assert.fail()), hasIdFile: true };
+  const idFile = join(keptData.data, 'member_id');
+  write(idFile, 'old id');
+  const before = readFiles(false);
+  type(steps.map(({ command }) => command));
+  renameSync(idFile, join(keptData.data, keptName, 'member_id'));
+  write(idFile, 'new id');
+  type(findUndo({ ...journal, keptData }, predictProgress(journal))?.commands ?? assert.fail());
+  assert.deepEqual(readFiles(false), before);
+  assert.ok(readFiles(true).some(([, text]) => text === 'new id'));
+});
+
 test('a member that the cluster has replaced gets no commands that would start its old data', async (t) => {
   const { journal } = await createHost(t, false);
   const keptData = { data: '/var/lib/etcd', wal: undefined, name: 'before-rejoin-1', canReturn: false };

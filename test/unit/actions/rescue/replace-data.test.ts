@@ -29,6 +29,7 @@ test('the id file of Bitnami’s start script gets the new id, and the old file 
       return 'built';
     },
   });
+  assert.equal(step.kept?.hasIdFile, true);
   assert.deepEqual(await step.perform(t.signal, () => undefined), { outcome: 'done', message: 'built' });
   const files = ['member_id', 'old/member_id'].map((name) => readFile(`${data}/${name}`, 'utf8'));
   assert.deepEqual(await Promise.all(files), ['def\n', 'abc\n']);
