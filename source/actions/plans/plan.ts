@@ -264,6 +264,8 @@ export interface DataStep {
   readonly kind: 'replace-data';
   /** Undefined if the step only finishes an earlier swap. */
   readonly kept?: KeptData | undefined;
+  /** The size of the database that the member has once it serves. */
+  readonly databaseBytes?: number | undefined;
   /** Identifies the directory and the source of its new data, so that two plans can be compared. */
   readonly signature: string;
   readonly effects: Effects<HostEffect>;

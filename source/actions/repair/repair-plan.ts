@@ -29,6 +29,7 @@ import { listSequelSteps, nameOwnData, onMember, toOtherMember } from './local-m
 import type { Remedy, RemedyContext, RemedyStep } from './remedy.js';
 import { hasReplacedData, replacesData } from './resume.js';
 import { describeCondition, type RepairPorts, runStep, type StepTask } from './run-step.js';
+import { checkSharedDisks } from './shared-disks.js';
 import { findUndo, isRestart, predictProgress } from './undo.js';
 
 export interface Repair {
@@ -111,6 +112,7 @@ export function planRepair(
   const steps = [...repair.steps, ...listSequelSteps(remedy)];
   const { etcd } = context;
   const nested = preview?.planned.kind === 'plan' ? preview.planned.plan : undefined;
+  const dataStep = nested?.steps.find((step) => step.kind === 'replace-data');
   const usesDirectory = steps.some(({ command }) => command.words.some((word) => word.includes(directory)));
   const planSteps = repair.steps.map((step) =>
     createStep(step, journal, ports, step === preview?.step ? nested : undefined),
@@ -152,7 +154,12 @@ export function planRepair(
       ]),
     }),
     ...describeAcceptance(journal, nested),
-    checks: [...checks, ...checkPreview(repair), ...(remedy.cautions ?? []).map(cautionCheck)],
+    checks: [
+      ...checks,
+      ...checkPreview(repair),
+      ...checkSharedDisks({ ...remedy, steps: repair.steps }, etcd, dataStep?.databaseBytes),
+      ...(remedy.cautions ?? []).map(cautionCheck),
+    ],
     ...describeUndo(journal, nested),
     confirmation: safeText(findLocal(etcd)?.etcd?.name?.replace(/^default$/u, '') || hostname()),
     clusterId: etcd.clusterId ?? nested?.clusterId ?? 0n,

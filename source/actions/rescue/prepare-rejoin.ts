@@ -14,7 +14,11 @@ import { readRescues } from '../../etcd/identity/rescue-record.js';
 import { countKeys } from '../../local/served-data.js';
 import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
-import { isUnstarted, newestRevision } from '../../triage/evidence/cluster/responding-members.js';
+import {
+  findRespondingMembers,
+  isUnstarted,
+  newestRevision,
+} from '../../triage/evidence/cluster/responding-members.js';
 import { omitSecededMembers } from '../../triage/evidence/split-brain/sides.js';
 import { probeCluster } from '../../triage/probe.js';
 import type { DataStep, PlanDraft, PlanResult } from '../plans/plan.js';
@@ -217,6 +221,7 @@ function createRejoinStep(
     keptName,
     checked,
     source: `cluster ${hexId(clusterId)}`,
+    databaseBytes: Math.max(0, ...findRespondingMembers(evidence).map(({ status }) => status.dbSize)),
     effects: [{ kind: 'replaces-data' }],
     details: { data_dir: safeText(member.directories.data), kept: describeKept(member, keptName) },
     build: async (staged, { signal }) => {

@@ -394,6 +394,7 @@ function createRescueStep(
     keptName,
     checked: { fingerprint: reader.fingerprint },
     source: snapshot === undefined ? 'own data' : `${snapshot} at revision ${source?.revision}`,
+    databaseBytes: source?.bytes || measureDatabase(member.directories),
     effects: [{ kind: 'replaces-data', keys }, { kind: 'creates-cluster' }],
     details: {
       data_dir: safeText(member.directories.data),

@@ -45,6 +45,7 @@ export interface Replacement {
   readonly checked: CheckedData;
   /** Identifies the source of the new data. */
   readonly source: string;
+  readonly databaseBytes?: DataStep['databaseBytes'];
   readonly details: DataStep['details'];
   readonly effects: readonly HostEffect[];
   /** Builds and verifies the new data, and checks the other members. @returns a sentence about the result */
@@ -68,7 +69,7 @@ export function createDataStep(replacement: Replacement): DataStep {
   const hasData = member.stored !== undefined || member.damage !== undefined;
   const canReturn = hasData && effects.some(({ kind }) => kind === 'creates-cluster');
   const kept = { ...directories, name: keptName, canReturn, hasIdFile: hasIdFile(directories) };
-  return createStep(
+  const step = createStep(
     directories,
     { source, details, effects: [...effects, ...listManifestEffects(member)], kept, ownership },
     async (task) => {
@@ -90,6 +91,7 @@ export function createDataStep(replacement: Replacement): DataStep {
       return note === undefined ? built : message`${built}; ${safeText(note)}`;
     },
   );
+  return { ...step, databaseBytes: replacement.databaseBytes };
 }
 
 async function stageIdFile(directories: DataDirectories, staged: DataDirectories): Promise<void> {

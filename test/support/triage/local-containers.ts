@@ -3,6 +3,7 @@
 import type { HostEtcd } from '../../../source/etcd/distributions/installation.js';
 import type {
   ClusterEvidence,
+  DiskEvidence,
   LocalInstallation,
   MemberEvidence,
 } from '../../../source/triage/evidence/cluster/evidence.js';
@@ -110,3 +111,19 @@ export function composeHost(
     installations: states.flatMap((state, at) => installationOf(at + 1, state)),
   };
 }
+
+/** Gives each local member its disk, in the order of the installations. */
+export const withLocalDisks = (
+  evidence: ClusterEvidence,
+  ...disks: readonly Pick<DiskEvidence, 'device' | 'freeBytes'>[]
+): ClusterEvidence => ({
+  ...evidence,
+  installations: evidence.installations?.map((local, at) => {
+    const [disk, directory] = [disks[at], local.etcd?.dataDirectory ?? ''];
+    const fields = { directory, holds: 'both', reservedBytes: 0, inodes: undefined } as const;
+    return {
+      ...local,
+      disks: disk === undefined ? notRead('the disk hangs') : observed([{ ...fields, ...disk }]),
+    };
+  }),
+});

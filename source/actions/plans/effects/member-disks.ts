@@ -4,20 +4,25 @@ import { machineHostFiles } from '../../../host/host-files.js';
 import { readIds } from '../../../host/member-data/stored-ids.js';
 import { observe } from '../../../host/observe.js';
 import { findValue } from '../../../host/probe-result.js';
-import type { ClusterEvidence, DiskEvidence } from '../../../triage/evidence/cluster/evidence.js';
-import { changeLocal, findLocal, findMemberOnHost } from '../../../triage/evidence/host/own-member.js';
+import type {
+  ClusterEvidence,
+  DiskEvidence,
+  LocalInstallation,
+} from '../../../triage/evidence/cluster/evidence.js';
+import { findLocal, findMemberOnHost, listLocalViews } from '../../../triage/evidence/host/own-member.js';
 import type { ReadHost } from '../../../triage/probe.js';
 import { readDisks } from '../../../triage/probe-host.js';
 
 /** The disks that this host can read, by the id of their member. */
 export type MemberDisks = ReadonlyMap<bigint | undefined, readonly DiskEvidence[]>;
 
-export const listProbedDisks = (evidence: ClusterEvidence): MemberDisks => {
-  const [own, disks] = [findMemberOnHost(evidence), findLocal(evidence)?.disks];
-  return new Map(
-    own !== undefined && disks?.known === true && disks.value.length > 0 ? [[own.id, disks.value]] : [],
+export const listProbedDisks = (evidence: ClusterEvidence): MemberDisks =>
+  new Map(
+    listLocalViews(evidence).flatMap((view) => {
+      const [own, disks = []] = [findMemberOnHost(view), findValue(findLocal(view)?.disks)];
+      return own === undefined || disks.length === 0 ? [] : [[own.id, disks] as const];
+    }),
   );
-};
 
 export interface DiskPorts {
   readonly readHost?: ReadHost | undefined;
@@ -33,11 +38,15 @@ export async function locateMemberDisks(
   evidence: ClusterEvidence,
   { readHost, proc = '/proc' }: DiskPorts,
 ): Promise<() => Promise<MemberDisks>> {
-  const { etcd, disks } = findLocal(evidence) ?? {};
-  if (etcd !== undefined && listProbedDisks(evidence).size > 0) {
+  const { installations } = evidence;
+  if (installations !== undefined && listProbedDisks(evidence).size > 0) {
     const report = await readHost?.().catch(() => undefined);
+    const measure = async (local: LocalInstallation) => ({
+      ...local,
+      disks: (local.etcd && (await report?.readDisks(local.etcd))) ?? local.disks,
+    });
     return async () =>
-      listProbedDisks(changeLocal(evidence, { disks: (await report?.readDisks(etcd)) ?? disks }));
+      listProbedDisks({ ...evidence, installations: await Promise.all(installations.map(measure)) });
   }
   const files = machineHostFiles('/');
   const found = await observe('the search for running members', findRunningMembers(proc));

@@ -1,6 +1,7 @@
 /** Checks that writes fit. etcd refuses all writes once its quota is full, and exits once its disk is. */
 
 import { walSegmentBytes } from '../../../../node-core/formats/wal/segment-size.js';
+import { type Group, listGroups, sumOf } from '../../../base/collections.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { byteSize, percent } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
@@ -141,9 +142,10 @@ function checkDisks(
   effect: KeysEffect,
   next: WriteVolume,
 ): readonly PlanCheck[] {
-  const checks = findRespondingMembers(evidence).flatMap((each) =>
-    (disks.get(each.member.id) ?? []).map((disk) => checkDisk(each, disk, effect, next)),
+  const needs = findRespondingMembers(evidence).flatMap((each) =>
+    (disks.get(each.member.id) ?? []).map((disk) => measureNeed(each, disk, effect, next)),
   );
+  const checks = listGroups(needs, ({ disk }) => disk.device).map(checkDisk);
   const unread = evidence.members.filter(({ id }) => !disks.has(id));
   const bytes = next.storedBytes + next.requestBytes;
   return unread.length === 0 || bytes < databaseStepBytes
@@ -156,21 +158,35 @@ function checkDisks(
       ];
 }
 
-function checkDisk(
+interface DiskNeed {
+  readonly name: string;
+  readonly disk: DiskEvidence;
+  readonly bytes: number;
+}
+
+function measureNeed(
   own: RespondingMember,
   disk: DiskEvidence,
   effect: KeysEffect,
   next: WriteVolume,
-): PlanCheck {
+): DiskNeed {
   const onThisDisk = (databaseBytes: number, walBytes: number): number =>
     (disk.holds === 'log' ? 0 : databaseBytes) + (disk.holds === 'database' ? 0 : walBytes);
-  const neededBytes =
+  const bytes =
     onThisDisk(predictFileBytes(own, effect, next) - own.status.dbSize, next.requestBytes) +
     scaleReserve(onThisDisk(databaseStepBytes, walSegmentBytes), effect.volume);
-  const name = memberLabel(own.member);
+  return { name: memberLabel(own.member), disk, bytes };
+}
+
+/** @param needs of the members that share one file system */
+function checkDisk(needs: Group<DiskNeed>): PlanCheck {
+  const [{ disk }] = needs;
+  const name = formatList(needs.map((each) => each.name));
+  const [verb, their] = needs.length === 1 ? ['needs', 'its'] : ['need', 'their'];
+  const neededBytes = sumOf(needs, ({ bytes }) => bytes);
   return usableBytes(disk) >= neededBytes
     ? passCheck(`space on the ${disk.holds === 'log' ? 'WAL disk' : 'disk'} of ${name}`)
     : failCheck(
-        `${name} needs ${byteSize(neededBytes)} for this change and its next writes, and ${safeText(disk.directory)} has ${byteSize(usableBytes(disk))} free: free some space there`,
+        `${name} ${verb} ${byteSize(neededBytes)} for this change and ${their} next writes, and ${safeText(disk.directory)} has ${byteSize(usableBytes(disk))} free: free some space there`,
       );
 }

@@ -12,6 +12,7 @@ import {
 import { judgeJournal } from '../../../../source/actions/repair/judge-journal.js';
 import { listSequelSteps } from '../../../../source/actions/repair/local-members.js';
 import type { Choices, Remedy } from '../../../../source/actions/repair/remedy.js';
+import { checkSharedDisks } from '../../../../source/actions/repair/shared-disks.js';
 import { keyOf } from '../../../../source/etcd/distributions/installation.js';
 import { supervisorOf } from '../../../../source/etcd/distributions/registry.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
@@ -20,8 +21,9 @@ import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { causeOf, choosing, diagnosisOf, journalOf } from '../../../support/repair/diagnoses.js';
 import { hostOf, notRead, probedAtMs } from '../../../support/triage/cluster-evidence.js';
 import { diagnoseEvidence } from '../../../support/triage/diagnosis.js';
-import { composeHost, containerOf } from '../../../support/triage/local-containers.js';
+import { composeHost, containerOf, withLocalDisks } from '../../../support/triage/local-containers.js';
 import { test } from '../../../support/untimed-test.js';
+import { assertObjections } from '../plans/effects/assert-checks.js';
 
 const stopped = { state: 'stopped' } as const;
 const emptyDirectory = causeOf('empty-directory', { concerns: 'membership' });
@@ -142,6 +144,21 @@ test('a restore removes the other members of a working cluster before it stops t
     ...[2, 3, 1].map((each) => `docker stop app-m${each}-1`),
     'rescue /b.db --data-dir /volumes/m1',
   ]);
+});
+
+test('a restore needs space for the new data of each member, and the sum on a shared disk', async () => {
+  const evidence = composeHost(stopped, stopped, stopped);
+  const remedy = await plan(evidence, { backup: '/b.db' });
+  const check = (...disks: readonly (readonly [device: number, freeBytes: number])[]) => {
+    const measured = withLocalDisks(evidence, ...disks.map(([device, freeBytes]) => ({ device, freeBytes })));
+    return checkSharedDisks(remedy, measured, 36e6);
+  };
+  // A member gets the database, and a WAL segment of 64 MB.
+  assertObjections(check([1, 100e6], [2, 100e6], [3, 100e6]));
+  assertObjections(check([1, 100e6], [2, 100e6], [3, 99e6]), ['failed', /of m3 needs 100 MB.*volumes\/m3/u]);
+  assertObjections(check([1, 300e6], [1, 300e6], [1, 300e6]));
+  assertObjections(check([1, 299e6], [1, 299e6], [1, 299e6]), ['failed', /of m1, m2 and m3 needs 300 MB/u]);
+  assertObjections(check([1, 300e6], [1, 300e6]), ['caution', /of m3 is not known/u]);
 });
 
 test('plain processes get commands to type', async () => {

@@ -171,7 +171,7 @@ test('a small write is refused only by a disk without 100 times its size to spar
     await checkDisks(
       small,
       diskOf(1e9, { holds: 'database' }),
-      diskOf(500, { holds: 'log', directory: '/wal' }),
+      diskOf(500, { holds: 'log', directory: '/wal', device: 2 }),
     ),
     ['failed', /\/wal has 500 B free/u],
   );
