@@ -300,7 +300,7 @@ class Dialer {
   async #addRoute(address: EndpointAddress): Promise<EndpointAddress> {
     const via = address.socketPath === undefined ? await this.#options.localRoutes?.find(address) : undefined;
     if (via !== undefined && 'code' in via) {
-      throw connectError(address, { reason: via.code === 'ECONNREFUSED' ? 'refused' : 'no-route' });
+      throw connectError(address, { reason: via.code === 'ECONNREFUSED' ? 'member-down' : 'no-route' });
     }
     return { ...address, via };
   }

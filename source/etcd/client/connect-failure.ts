@@ -4,6 +4,8 @@ import { EtcdError, type EtcdErrorKind, MissingTlsFileError } from './errors.js'
 /** The reason that an HTTP/2 connection to an endpoint failed. */
 export type ConnectFailure =
   | { readonly reason: 'refused' }
+  /** The address belongs to a member of this host that does not run, so it was not dialled. */
+  | { readonly reason: 'member-down' }
   | { readonly reason: 'no-socket' }
   | { readonly reason: 'socket-forbidden' }
   | { readonly reason: 'name-unknown' }
@@ -64,6 +66,8 @@ function describeFailure(address: EndpointAddress, failure: ConnectFailure): Fai
       return unreachableFailure(
         'refuses connections: check that etcd runs there and that the port is right.',
       );
+    case 'member-down':
+      return unreachableFailure('was not asked, because its etcd on this host does not run.');
     case 'name-unknown':
       return unreachableFailure(
         `cannot be found: the name "${address.host}" does not resolve, check it and the DNS.`,

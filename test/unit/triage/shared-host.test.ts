@@ -51,6 +51,7 @@ test('the finding about a stopped container names that container and no other, a
   );
   const { text, finding } = findProblem(evidence, 'member-down');
   assert.match(text, /the container app-m3-1 is stopped.*docker logs app-m3-1/su);
+  assert.match(text, /start m3 on this host: docker start app-m3-1$/u);
   assert.doesNotMatch(text, /app-m[12]-1|its host/u);
   assert.deepEqual(findHostLog(finding, evidence, { kind: 'absent' })?.source, {
     kind: 'file',

@@ -291,11 +291,12 @@ export function describeStart(evidence: ClusterEvidence, down: DownMember): Text
     supervisorOf(etcd).manifest !== undefined
       ? ': end the API server, which delays the kubelet, and restart the kubelet'
       : '';
+  // The cluster works, so the log can come first. The start commands follow the end of the step.
+  if (evidence.quorumRead.known) {
+    return message`${check}. Then start ${name} on this host${how}`;
+  }
   const revision = findValue(findLocal(evidence)?.stored)?.revision;
-  const has =
-    revision === undefined || evidence.quorumRead.known
-      ? ''
-      : `, whose database has revision ${formatNumber(revision)}`;
+  const has = revision === undefined ? '' : `, whose database has revision ${formatNumber(revision)}`;
   return message`start ${name} on this host${has}${how}. If it stays down, ${check}`;
 }
 

@@ -46,7 +46,7 @@ test('every connection follows the route to a local member, and none goes to the
   assert.ok((await collectAll(client.maintenance.snapshot())).length > 0);
   assert.match(
     (await failure(client.maintenance.status({ endpoint: listened }))).message,
-    /refuses connections/u,
+    /was not asked, because its etcd on this host does not run/u,
   );
   assert.equal((await failure(client.metricsPage(listened))).kind, 'unreachable');
 
