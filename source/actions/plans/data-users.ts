@@ -13,8 +13,8 @@ export const isActive = ({ container, pid }: HostEtcd): boolean =>
 
 const toRealPath = (path: string): Promise<string> => realpath(path).catch(() => path);
 
-async function locateDirectories(host: HostFiles, { dataDirectory, walDirectory }: HostEtcd) {
-  const paths = [dataDirectory ?? [], walDirectory ?? []].flat();
+async function locateDirectories(host: HostFiles, { dataDirectory, walDirectory, container }: HostEtcd) {
+  const paths = [dataDirectory ?? container?.dataInLayer ?? [], walDirectory ?? []].flat();
   return Promise.all(paths.map((path) => host.actualPath(path).then(toRealPath, () => path)));
 }
 

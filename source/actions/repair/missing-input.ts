@@ -2,6 +2,7 @@
 
 import { formatList } from '../../base/text/format-list.js';
 import { supervisorOf } from '../../etcd/distributions/registry.js';
+import { explainDataInLayer } from '../../etcd/distributions/runner-name.js';
 import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
 import type { Finding } from '../../triage/result/finding.js';
 import { hasChoice } from './choices.js';
@@ -33,6 +34,10 @@ const isAsUrgent = (finding: Finding | undefined, other: Finding): boolean =>
 
 function explainUnknownDirectory({ etcd: evidence }: RemedyContext): Refusal | undefined {
   const etcd = findHostEtcd(evidence);
+  const inLayer = explainDataInLayer(etcd);
+  if (inLayer !== undefined) {
+    return { reason: inLayer, options: [] };
+  }
   const reason =
     'repair cannot replace the data, because the files of this host do not name the data directory: set data-dir to its absolute path';
   return supervisorOf(etcd).isRepairable && etcd?.dataDirectory === undefined

@@ -15,6 +15,14 @@ export function nameRunner(etcd: HostEtcd): string | undefined {
   return pid === undefined ? undefined : `process ${pid}`;
 }
 
+/** Returns a clause with the way on, if the member's data must not be replaced where it is. */
+export function explainDataInLayer(etcd: HostEtcd | undefined): string | undefined {
+  const path = etcd?.container?.dataInLayer;
+  return etcd === undefined || path === undefined
+    ? undefined
+    : `the data of ${nameRunner(etcd)} is in no volume, and only its runtime may write to the container: stop it, copy ${safeText(path)} to a volume with cp -a, and create the container again with that volume`;
+}
+
 /** Like `nameRunner`, with the state of a container: `the container app-etcd1-1 is paused`. */
 export function describeRunner(etcd: HostEtcd): string | undefined {
   const [name, state] = [nameRunner(etcd), etcd.container?.state];

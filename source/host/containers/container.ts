@@ -41,6 +41,8 @@ export interface ContainerFacts {
   readonly compose?: ComposeService | undefined;
   /** The systemd unit that runs this container alone, without `.service`. */
   readonly unit?: string | undefined;
+  /** The host's path of etcd's data, if that is in no volume, but in the container's writable layer. It is only read. */
+  readonly dataInLayer?: string | undefined;
 }
 
 /** A container's place in one network of its runtime. */
@@ -76,6 +78,8 @@ export interface Container
   readonly mounts: readonly { readonly inside: string; readonly outside: string | undefined }[];
   /** Lists the `inside` of the volumes that a plugin mounts. */
   readonly listPluginMounts?: () => Promise<readonly string[]>;
+  /** Finds the directory with the files that the container has written. Undefined for an unknown storage driver. */
+  readonly findLayer?: () => Promise<string | undefined>;
   readonly hasHostNetwork: boolean;
   readonly network: ContainerNetwork;
   /** The entries of `--add-host`, as `NAME:ADDRESS`. */

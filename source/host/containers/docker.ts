@@ -1,4 +1,4 @@
-import { type HostFiles, listNames } from '../host-files.js';
+import { type HostFiles, listNames, readText } from '../host-files.js';
 import type { LogSource } from '../logs/log-source.js';
 import { parseVariables } from '../shell-words.js';
 import { parseComposeLabels } from './compose.js';
@@ -23,7 +23,10 @@ export async function* listDockerContainers(host: HostFiles): AsyncIterable<Cont
       const config = await readJson(host, `${root}/containers/${id}/config.v2.json`);
       if (config !== undefined && textAt(config, 'Config', 'Labels', 'io.kubernetes.pod.uid') === '') {
         const own = { id, config, hostConfig: await readHostConfig(host, root, id) };
-        yield parseContainer(root, own, await readNetworkOwner(host, root, own));
+        yield {
+          ...parseContainer(root, own, await readNetworkOwner(host, root, own)),
+          findLayer: () => findLayer(host, root, own),
+        };
       }
     }
   }
@@ -37,6 +40,15 @@ interface Records {
 
 const readHostConfig = (host: HostFiles, root: string, id: string): Promise<unknown> =>
   readJson(host, `${root}/containers/${id}/hostconfig.json`);
+
+async function findLayer(host: HostFiles, root: string, { id, config }: Records) {
+  const driver = textAt(config, 'Driver');
+  const layer = await readText(host, `${root}/image/${driver}/layerdb/mounts/${id}/mount-id`);
+  if (layer === '') {
+    return undefined;
+  }
+  return driver === 'vfs' ? `${root}/vfs/dir/${layer}` : `${root}/${driver}/${layer}/diff`;
+}
 
 /** With `network_mode: service:NAME`, another container has the networks and the published ports. */
 async function readNetworkOwner(host: HostFiles, root: string, own: Records): Promise<Records> {

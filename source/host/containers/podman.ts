@@ -58,6 +58,8 @@ export async function* listPodmanContainers(host: HostFiles): AsyncIterable<Cont
         extraHosts: textsAt(owner, 'hostsAdd'),
         image: textAt(config, 'rootfsImageName'),
         listPluginMounts: () => listPluginMounts(host, root, config),
+        // An overlay is mounted at `merged` only while the container runs.
+        findLayer: async () => textAt(spec, 'root', 'path').replace(/\/merged$/u, '/diff') || undefined,
         ports: parsePorts(owner),
       };
     }

@@ -51,6 +51,18 @@ export async function locateInVolume(
   return resolveBelow('/', absolute, linkAt).then(toHost, () => undefined);
 }
 
+/** Finds the host's path of a data directory in the container's writable layer. Undefined unless it has a member's data. */
+export async function locateInLayer(
+  host: HostFiles,
+  container: Container,
+  dataDirectory: string,
+): Promise<string | undefined> {
+  const layer = await container.findLayer?.();
+  const mounts = [{ inside: '/', outside: layer }, ...container.mounts];
+  const path = await locateInVolume(host, { ...container, mounts }, dataDirectory);
+  return path !== undefined && (await host.exists(`${path}/member`)) ? path : undefined;
+}
+
 /** Like `locateInVolume`, but reads no file. A symbolic link can make the result wrong. */
 export function guessInVolume({ mounts, workingDirectory }: Container, path: string): string | undefined {
   const absolute = posix.resolve('/', workingDirectory, path);

@@ -218,7 +218,7 @@ test('members that cannot be stopped by a command get steps that name each of th
   );
 });
 
-test('a stopped container without a volume is started, and its member is not replaced', () => {
+test('a stopped container whose data is not found is started, and its member is not replaced', () => {
   const evidence = composeHost({}, {}, stopped);
   const installations = evidence.installations?.map(({ etcd, ...local }) => ({
     ...local,

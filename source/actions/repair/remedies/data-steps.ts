@@ -22,10 +22,11 @@ import { findMountFault } from '../../../triage/single-rules.js';
 import { selectOwnMember } from '../local-members.js';
 import { type Condition, type Refusal, type RemedyContext, type RemedyStep, refuse } from '../remedy.js';
 
-/** Undefined unless this host has a member whose data directory is known, and that `repair` can stop and start. */
+/** Undefined unless this host has a member whose data directory is known and may be written, and that `repair` can stop and start. */
 export function findReplaceableEtcd(evidence: ClusterEvidence): HostEtcd | undefined {
   const etcd = findHostEtcd(evidence);
-  return supervisorOf(etcd).isRepairable && etcd?.dataDirectory !== undefined ? etcd : undefined;
+  const isWritable = etcd?.dataDirectory !== undefined && etcd.container?.dataInLayer === undefined;
+  return supervisorOf(etcd).isRepairable && isWritable ? etcd : undefined;
 }
 
 /**

@@ -56,6 +56,7 @@ async function readActivity(host: HostFiles): Promise<'running' | 'pending' | 's
   const [url] = etcd?.container === undefined ? (etcd?.clientUrls ?? []) : [];
   // A member whose files were deleted holds no lock on a file that exists.
   const isRunning =
+    (etcd?.container?.state === 'running' && etcd.container.dataInLayer !== undefined) ||
     (url !== undefined && (await acceptsConnections(url))) ||
     (member !== undefined && (await isDatabaseLocked(member.directories)));
   if (isRunning) {

@@ -19,12 +19,13 @@ export async function compareLocalData(
   installations: readonly LocalInstallation[],
 ): Promise<readonly Partial<LocalInstallation>[]> {
   const reading = installations.map(async ({ key, etcd, hungDisk }) => {
-    if (etcd?.dataDirectory === undefined || hungDisk !== undefined) {
+    const directory = etcd?.dataDirectory ?? etcd?.container?.dataInLayer;
+    if (directory === undefined || hungDisk !== undefined) {
       return [];
     }
-    const gap = { probe: `the comparison of ${etcd.dataDirectory}`, hides: 'membership' } as const;
+    const gap = { probe: `the comparison of ${directory}`, hides: 'membership' } as const;
     // The examination of the member's start reports a missing or damaged database.
-    const sampling = sampleDatabase(host, etcd.dataDirectory).catch(() => undefined);
+    const sampling = sampleDatabase(host, directory).catch(() => undefined);
     const sample = await observeOrDefault(gap, sampling, undefined, timeoutMs);
     return sample === undefined ? [] : [{ key, ...sample }];
   });

@@ -15,6 +15,6 @@ export const listLocalDown = (evidence: ClusterEvidence): readonly LocalDown[] =
     return down === undefined ? [] : { view, down };
   });
 
-/** False for a silent local member whose data directory is not known, such as a container without a volume. */
+/** False for a silent local member whose data directory is not known. */
 export const isLocalDown = (evidence: ClusterEvidence, member: MemberEvidence): boolean =>
   listLocalDown(evidence).some(({ down }) => down.member === member);

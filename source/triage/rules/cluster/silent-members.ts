@@ -154,7 +154,7 @@ function judgeDownVoters(evidence: ClusterEvidence, down: Group<MemberEvidence>)
   };
 }
 
-/** A container without a volume has no known data directory, so `findDownMember` does not report it. */
+/** `findDownMember` does not report a container without a volume if its storage driver hides the data. */
 function suggestContainerStart(evidence: ClusterEvidence, down: Group<MemberEvidence>): Advice | undefined {
   const startable = down
     .flatMap((member) => findLocal(findSharedView(evidence, member))?.etcd ?? [])

@@ -9,6 +9,7 @@ import { formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { describeRetirement } from '../../../etcd/distributions/retirement.js';
+import { explainDataInLayer } from '../../../etcd/distributions/runner-name.js';
 import { isFarBelow } from '../../../etcd/identity/choose-side.js';
 import { findFailure, findValue } from '../../../host/probe-result.js';
 import { markRestart, message, type Text } from '../../../messages/message.js';
@@ -204,6 +205,10 @@ function suggestJoin(
   flags: readonly string[],
 ): Advice {
   const join = message`${lead}join the member to the cluster${past === 'added' ? '' : ' again'}`;
+  const inLayer = explainDataInLayer(etcd);
+  if (inLayer !== undefined) {
+    return { next: message`${join}. But ${inLayer}. Then run triage again` };
+  }
   if (!distributionOf(etcd.installation).isManaged) {
     return {
       next: data === 'empty' ? join : message`${join}. Its current data is moved aside and kept`,

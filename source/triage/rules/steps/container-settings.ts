@@ -82,7 +82,7 @@ function describePlaces(containers: readonly HostEtcd[]): string {
   );
   const edit = places.length === 0 ? '' : `make the change in ${safeText(formatList(places))}. Then `;
   const names = formatList(containers.flatMap((etcd) => nameRunner(etcd) ?? []));
-  const loss = containers.every(({ dataDirectory }) => dataDirectory !== undefined)
+  const loss = containers.every(({ dataDirectory, container }) => dataDirectory && !container?.dataInLayer)
     ? ''
     : '. Data that is in no volume is lost then, so copy it out first';
   return `${edit}${names} must be created again, with the same volumes${containers.length > 1 ? ' and one at a time' : ''}, because a restart keeps the old settings${loss}`;

@@ -1,5 +1,6 @@
 /** The Compose files that people start from, and each way in which a container's port can be reached. */
 
+import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   assertWhole,
@@ -52,7 +53,7 @@ test('layouts of Compose files', async (t) => {
   });
 
   await t.test(
-    'Bitnami: three without ports or volumes are healthy, and triage says how to start one',
+    'Bitnami: three without ports or volumes are healthy, and one is started, but not restored',
     async (t) => {
       const cluster = await startCluster(t, describeProject(host, 'app', ofBitnami('no-volumes')));
       await checkHealthy(cluster);
@@ -61,7 +62,10 @@ test('layouts of Compose files', async (t) => {
       const triage = await runTriage(cluster);
       assertHeadline(triage, 'member-down', member.name);
       assertNamesOnly(cluster, triage, member);
-      await host.run(triage.commands.join(' && '));
+      await runRepair(cluster, 0);
+      await assertWhole(cluster);
+      await host.run('sudo etcdscope snapshot save /root/layer.db');
+      assert.match(await runRepair(cluster, 1, '--from /root/layer.db'), /is in no volume/u);
       await assertWhole(cluster);
     },
   );

@@ -1,4 +1,4 @@
-/** The services of Compose files. Those that name a project have the settings, paths and ports of that project's file. */
+/** The services of Compose files. A layout that names a project has the settings, paths and ports of that project's file. */
 
 import { images } from './hosts.js';
 import {

@@ -104,6 +104,27 @@ test('next to a cluster that began again, nothing runs unasked, and no flag stop
   ]);
 });
 
+const withoutVolumes = (evidence: ClusterEvidence): ClusterEvidence => ({
+  ...evidence,
+  installations: evidence.installations?.map(({ etcd, ...local }) => ({
+    ...local,
+    etcd: etcd?.container && { ...etcd, container: { ...etcd.container, dataInLayer: etcd.dataDirectory } },
+  })),
+});
+
+test('a container without a volume is started, but not next to another history, and its data is never replaced', async () => {
+  assert.deepEqual(listCommands(await plan(withoutVolumes(composeHost({}, {}, stopped)))), [
+    'docker start app-m3-1',
+  ]);
+  for (const [evidence, choices] of [
+    [composeHost(survivor, fresh, fresh), {}],
+    [composeHost(stopped, stopped, stopped), { backup: '/b.db' }],
+  ] as const) {
+    const { proposal } = await chooseRemedy(diagnose(withoutVolumes(evidence), choices));
+    assert.ok(proposal === undefined || 'reason' in proposal, JSON.stringify(proposal));
+  }
+});
+
 test('a new cluster gets the newest data, after all containers have stopped', async () => {
   const remedy = await plan(composeHost({ ...wiped, ...stopped }, stopped, { ...stopped, revision: 30 }), {
     isNewCluster: true,

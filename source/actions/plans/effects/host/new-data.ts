@@ -1,4 +1,5 @@
 import type { KeyCheck } from '../../../../etcd/distributions/key-check.js';
+import { explainDataInLayer } from '../../../../etcd/distributions/runner-name.js';
 import { findAbsentMounts } from '../../../../host/absent-mounts.js';
 import { message } from '../../../../messages/message.js';
 import { onExamined } from '../../../../messages/typed-command.js';
@@ -13,6 +14,10 @@ export async function checkNewData(
   { keys }: HostEffectOf<'replaces-data'>,
   { files, etcd, nowMs, leavesStopped = false }: HostContext,
 ): Promise<readonly PlanCheck[]> {
+  const inLayer = explainDataInLayer(etcd);
+  if (inLayer !== undefined) {
+    return [failCheck(inLayer)];
+  }
   const absent = await findAbsentMounts(files, etcd ?? {});
   const hidden = etcd === undefined ? [] : (await examineDirectories(files, etcd, nowMs)).causes;
   return [

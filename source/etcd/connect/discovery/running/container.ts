@@ -2,7 +2,12 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import { isImageOf } from '../../../../host/container-run.js';
 import type { Container, ContainerFacts } from '../../../../host/containers/container.js';
 import { findContainerUnit } from '../../../../host/containers/container-unit.js';
-import { guessInVolume, locateInVolume, resolveVolumes } from '../../../../host/containers/volumes.js';
+import {
+  guessInVolume,
+  locateInLayer,
+  locateInVolume,
+  resolveVolumes,
+} from '../../../../host/containers/volumes.js';
 import { type HostFiles, readText } from '../../../../host/host-files.js';
 import { isLoopbackUrl, isWildcard } from '../../../../host/network/address-syntax.js';
 import type { RunningProgram } from '../../../../host/processes/running-program.js';
@@ -44,9 +49,31 @@ export async function describeContainer(
     // Outside a volume, the path would end with the process.
     locateData: (path) => locateInVolume(host, container, path),
     guessData: async (path) => guessInVolume(container, path),
-  }).then((found) => changeEtcd(reachFromHost(found, network), { container: facts }));
+  }).then((found) => addFacts(host, reachFromHost(found, network), container, facts));
   const candidate = await catchFailure(describing);
   return { label, isRunning: program !== undefined, program, network, candidate };
+}
+
+/**
+ * Data in the writable layer counts as the data directory only while the container is stopped, because the locks of a
+ * running etcd are on the mounted files. A unit may create its container again at each start, and so discard the layer.
+ */
+async function addFacts(
+  host: HostFiles,
+  candidate: Candidate,
+  container: Container,
+  facts: ContainerFacts,
+): Promise<Candidate> {
+  const { etcd, setup } = candidate;
+  if (etcd?.dataDirectory !== undefined || setup?.settings.get('wal-dir') || facts.unit !== undefined) {
+    return changeEtcd(candidate, { container: facts });
+  }
+  const inside = setup?.settings.get('data-dir') || `${etcd?.name}.etcd`;
+  const dataInLayer = await locateInLayer(host, container, inside);
+  return changeEtcd(candidate, {
+    container: { ...facts, ...(dataInLayer && { dataInLayer }) },
+    dataDirectory: facts.state === 'stopped' ? dataInLayer : undefined,
+  });
 }
 
 async function readFacts(host: HostFiles, container: Container): Promise<ContainerFacts> {

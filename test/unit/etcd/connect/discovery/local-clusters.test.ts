@@ -75,6 +75,7 @@ async function addContainer(host: HostTree, project: Project, n: number, state: 
   const Labels = { 'com.docker.compose.project': name, 'com.docker.compose.service': `etcd${n}` };
   const isOnHost = layout === 'host-network';
   const config = {
+    Driver: 'overlay2',
     State: { Pid: pid, Paused: state === 'paused', Restarting: state === 'restarting' },
     Config: { Image: 'etcd', Labels: project.hasLabels === false ? {} : Labels },
     NetworkSettings: { Networks: Object.fromEntries(networks.map((each) => [each, attachment])) },
@@ -198,6 +199,28 @@ test('a cluster without ports opens although all its containers are stopped, and
   assert.equal(findEndpoints(resolved), 'http://etcd1:2379');
   assert.equal(await findRoute(resolved, 'etcd1', 2379), 'ECONNREFUSED');
   assert.equal((await listKeys(resolved))?.length, 3);
+});
+
+test('data in the writable layer is the data directory only of a stopped container, and only if it is there', async (t) => {
+  const host = await tree(t);
+  await addProject(host, { name: 'shop', states: ['running', 'stopped', 'stopped'] });
+  const inLayer = (n: number) => `/var/lib/docker/overlay2/layer${n}/diff/etcd${n}.etcd`;
+  for (const n of numbers) {
+    await host.write({
+      [`/var/lib/docker/image/overlay2/layerdb/mounts/id-shop-etcd${n}/mount-id`]: `layer${n}`,
+      // A tmpfs leaves only its mount point in the layer.
+      [`${inLayer(n)}/${n === 3 ? 'other' : 'member/snap/db'}`]: '',
+    });
+  }
+  const members = await findLocalCluster(machineHostFiles(host.root), containerKey('shop', 1));
+  assert.deepEqual(
+    members.map(({ dataDirectory, container }) => [dataDirectory, container?.dataInLayer]),
+    [
+      [undefined, inLayer(1)],
+      [inLayer(2), inLayer(2)],
+      [undefined, undefined],
+    ],
+  );
 });
 
 test('equal member lists are no cluster if the peer URLs lead elsewhere', async (t) => {

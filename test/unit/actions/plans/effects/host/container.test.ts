@@ -135,3 +135,14 @@ test('the data of a container in a restart loop is in use, although no process h
     assert.equal(await isDataInUse(member, machineHostFiles(root)), isRestarting);
   }
 });
+
+test('data in the writable layer of a container is never replaced', async (t) => {
+  const host = await createHost(t, {});
+  const etcd = containerOf(1, 'stopped');
+  const container = { ...(etcd.container ?? assert.fail()), dataInLayer: etcd.dataDirectory };
+  assertChecks(listFailed(await host.check({ kind: 'replaces-data' }, { etcd })));
+  assertChecks(listFailed(await host.check({ kind: 'replaces-data' }, { etcd: { ...etcd, container } })), [
+    'failed',
+    /app-m1-1 is in no volume.*copy \/volumes\/m1 to a volume/u,
+  ]);
+});
