@@ -91,7 +91,7 @@ export async function examine(options: ExamineOptions, ports: ExaminePorts): Pro
       nowMs,
     }).finally(() => ended.abort()),
   );
-  const comparing = needsRepairAdvice(examined) ? compareWithPast(examined, ports) : examined;
+  const comparing = hasProblemOfHost(examined) ? compareWithPast(examined, ports) : examined;
   const isOfEtcd = examined.ofEtcd.findings.some(
     ({ severity }) => isProblem(severity) && severity === examined.headline?.severity,
   );
@@ -99,6 +99,10 @@ export async function examine(options: ExamineOptions, ports: ExaminePorts): Pro
   ports.signal.throwIfAborted();
   return compared;
 }
+
+/** The manifests of this host and their record say nothing about a cluster that only endpoints have chosen. */
+const hasProblemOfHost = (examined: Examined): boolean =>
+  needsRepairAdvice(examined) && !findLocal(examined.observations.etcd)?.etcd?.isChosenByEndpoint;
 
 /** @param scale multiplies the timeouts. The first attempt has 1, and keeps the caller's client and timeouts */
 async function runAttempt(
@@ -115,7 +119,7 @@ async function runAttempt(
   ).finally(() => retryClient?.close());
   ports.signal.throwIfAborted();
   const examined = diagnose({ ...value, gaps }, options.ignored);
-  if (examined.ofKubernetes !== undefined || !needsRepairAdvice(examined)) {
+  if (examined.ofKubernetes !== undefined || !hasProblemOfHost(examined)) {
     return examined;
   }
   // A diagnosis of etcd alone must not advise against an upgrade either.

@@ -5,7 +5,7 @@ import { type RemedyStep, toCommand } from '../../etcd/distributions/steps/remed
 import { editProse, message, type Text } from '../../messages/message.js';
 import { nameExaminedCommand, onExamined, type TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
-import { findLocal } from '../evidence/host/own-member.js';
+import { canRepairHost, findLocal } from '../evidence/host/own-member.js';
 import type { Examined } from './diagnosis.js';
 import { type Correction, type Finding, joinSteps } from './finding.js';
 import { isProblem } from './severity.js';
@@ -63,7 +63,7 @@ export type RepairAdvice = {
 export const needsRepairAdvice = ({ headline, observations }: Examined): boolean =>
   isProblem(headline?.severity ?? 'ok') &&
   observations.etcd.host?.isSource === true &&
-  !findLocal(observations.etcd)?.etcd?.isChosenByEndpoint;
+  canRepairHost(observations.etcd);
 
 /** True for a fault of the cluster as a whole, such as NOSPACE, on a host without a member. Its own commands cure it. */
 export const isOfOtherHosts = ({ link }: Finding, evidence: ClusterEvidence): boolean =>

@@ -222,6 +222,6 @@ export function describeRepeatedError(evidence: ClusterEvidence): readonly strin
 export const isHostOfCluster = (evidence: ClusterEvidence): boolean =>
   evidence.host?.isSource === true || findHostEtcd(evidence) !== undefined;
 
-/** `repair` works only on the etcd that it finds on this host without endpoints. */
+/** Endpoints can choose among the clusters of a host for `repair`, but not among the clusters of a distribution. */
 export const canRepairHost = (evidence: ClusterEvidence): boolean =>
-  isHostOfCluster(evidence) && !findLocal(evidence)?.etcd?.isChosenByEndpoint;
+  isHostOfCluster(evidence) && !(findLocal(evidence)?.etcd?.isChosenByEndpoint && isManagedCluster(evidence));

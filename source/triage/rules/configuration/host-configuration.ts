@@ -121,7 +121,7 @@ function judgeAbsentMembers(evidence: ClusterEvidence): Verdict<Code> | undefine
         next: hasSeveralLocal(evidence)
           ? `have ${formatList(names)} join this cluster`
           : `on the ${hosts} of ${formatList(names)}, one host at a time: join this cluster`,
-        commands: [onOtherHost('repair', '--join', peerUrl)],
+        commands: [(hasSeveralLocal(evidence) ? onExamined : onOtherHost)('repair', '--join', peerUrl)],
       }
     : {
         ...reportOk(`${absence} rescue`),

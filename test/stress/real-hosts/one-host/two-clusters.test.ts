@@ -90,7 +90,9 @@ test('two clusters on one host are never mixed', async (t) => {
       await runRepair(shop, 0, `--data-dir ${findData(ofShop)}`);
       assert.equal(await readPids(blog, blog.members), blogPids);
 
-      await host.run(blogTriage.commands.join(' && '));
+      const { stdout } = await host.ssh(`sudo etcdscope triage ${toBlog}`);
+      const [repair] = /(?:sudo )?etcdscope [^\n]*?repair.*/u.exec(stdout) ?? assert.fail(stdout);
+      await host.run(`${repair} --yes`);
       await Promise.all([assertWhole(shop), assertWhole(blog, ['/data/own', '/data/missed'])]);
     });
   });

@@ -17,6 +17,7 @@ import { keyOf } from '../../../../source/etcd/distributions/installation.js';
 import { supervisorOf } from '../../../../source/etcd/distributions/registry.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { needsRepairAdvice } from '../../../../source/triage/result/repair-advice.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { causeOf, choosing, diagnosisOf, journalOf } from '../../../support/repair/diagnoses.js';
 import { hostOf, notRead, probedAtMs } from '../../../support/triage/cluster-evidence.js';
@@ -140,7 +141,7 @@ test('a new cluster gets the newest data, after all containers have stopped', as
   assert.deepEqual(remedy.afterwards, []);
 });
 
-test('the operator chooses the data if that of a member was not read', async () => {
+test('the operator chooses the data if a member’s data was not read', async () => {
   const known = composeHost(stopped, stopped, stopped);
   const installations = known.installations?.map((each, at) =>
     at === 2 ? { ...each, stored: notRead('timeout') } : each,
@@ -255,4 +256,15 @@ test('a container gets the steps of its unit, and none if a stop would delete it
     });
     assert.deepEqual([isRepairable, stop(), start()], [undefined, [], []]);
   }
+});
+
+test('triage offers a repair for a cluster that endpoints have chosen among several', () => {
+  const evidence = composeHost({}, {}, stopped);
+  const installations = evidence.installations?.map(({ etcd, ...local }) => ({
+    ...local,
+    etcd: etcd && { ...etcd, isChosenByEndpoint: true },
+  }));
+  assert.equal(needsRepairAdvice(diagnoseEvidence({ ...evidence, installations })), true);
+  const remote = { ...evidence, host: undefined, installations: [] };
+  assert.equal(needsRepairAdvice(diagnoseEvidence(remote)), false);
 });

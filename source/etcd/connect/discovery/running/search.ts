@@ -4,7 +4,8 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import { collectFailedReads } from '../../../../host/failed-reads.js';
 import type { HostFiles } from '../../../../host/host-files.js';
 import { renderForCaller } from '../../../../messages/caller.js';
-import { withoutCluster } from '../../../../messages/typed-command.js';
+import { onThisHost, withoutCluster } from '../../../../messages/typed-command.js';
+import { selectMember } from '../../../distributions/printed-steps.js';
 import { supervisorOf } from '../../../distributions/registry.js';
 import { ConnectionError } from '../../connection-error.js';
 import type { Candidate } from '../candidate.js';
@@ -114,8 +115,15 @@ async function describeGroup({ members }: LocalCluster, inputs: DiscoveryInputs)
   const own = members.find(canRespond);
   if (own === undefined) {
     const { etcd } = members[0].candidate;
+    const { commands, isRepairable } = supervisorOf(etcd);
     const data = etcd.dataDirectory === undefined ? '' : `; its data: ${etcd.dataDirectory}`;
-    return [`${head}; the log of the first: ${renderForCaller(supervisorOf(etcd).commands.log)}${data}`];
+    const repairs = members
+      .filter((each) => isRepairable && findData(each) !== undefined)
+      .map(({ candidate }) => renderForCaller(onThisHost('repair', ...selectMember(candidate.etcd))));
+    return [
+      `${head}; the log of the first: ${renderForCaller(commands.log)}${data}`,
+      ...repairs.map((command) => `  ${command}`),
+    ];
   }
   return [`${head}:`, ...(await describeConnection(own.candidate, inputs))];
 }

@@ -249,6 +249,18 @@ test('the list has one command for each cluster, and the cluster at 127.0.0.1:23
   );
 });
 
+test('a cluster without a running member is listed with the commands that start its members', async (t) => {
+  const host = await tree(t);
+  const args = (n: number) => [`--data-dir=/tls/data${n}`];
+  await addProject(host, { name: 'shop', states: ['stopped', 'stopped', 'stopped'], args });
+  await addProject(host, { name: 'blog', published: 2479 });
+  const error = await resolve(host).then(() => assert.fail(), String);
+  assert.deepEqual(
+    error.match(/(?<=etcdscope repair --data-dir )\S+/gu),
+    numbers.map((n) => `/srv/tls/data${n}`),
+  );
+});
+
 test('endpoints that lead to one member bring its peers, and are dialled as they are', async (t) => {
   const host = await tree(t);
   await addProject(host, { name: 'shop', states: ['running', 'running', 'stopped'] });
