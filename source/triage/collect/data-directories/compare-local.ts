@@ -4,30 +4,42 @@
  */
 
 import { stat } from 'node:fs/promises';
+import { errorCode } from '../../../../node-core/shared/disk-error.js';
 import { compareHistories } from '../../../etcd/identity/history-sample.js';
 import { readSnapshotIdentity } from '../../../etcd/identity/snapshot-identity.js';
 import { openSnapshotFile } from '../../../etcd/snapshots/snapshot-file.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { observeOrDefault } from '../../../host/observe.js';
-import type { LocalInstallation } from '../../evidence/cluster/evidence.js';
+import { noteFailure, noteGap } from '../../../host/probe-budget.js';
+import type { ClusterEvidence, LocalInstallation } from '../../evidence/cluster/evidence.js';
+import { findLocal, findServingOnHost, listLocalViews } from '../../evidence/host/own-member.js';
 
 const timeoutMs = 10_000;
 
 /** Never rejects. A member without a readable database gets no comparison. */
 export async function compareLocalData(
   host: HostFiles,
-  installations: readonly LocalInstallation[],
+  evidence: ClusterEvidence,
 ): Promise<readonly Partial<LocalInstallation>[]> {
-  const reading = installations.map(async ({ key, etcd, hungDisk }) => {
+  const reading = listLocalViews(evidence).map(async (view) => {
+    const { key, etcd, hungDisk } = findLocal(view) ?? {};
     const directory = etcd?.dataDirectory ?? etcd?.container?.dataInLayer;
     if (directory === undefined || hungDisk !== undefined) {
       return [];
     }
     const gap = { probe: `the comparison of ${directory}`, hides: 'membership' } as const;
-    // The examination of the member's start reports a missing or damaged database.
-    const sampling = sampleDatabase(host, directory).catch(() => undefined);
+    const read = () => sampleDatabase(host, directory);
+    // A running member may overwrite pages during the read, and its history is unknown without a sample. For a stopped
+    // member, the examination of its start reports a missing or damaged database.
+    const sampling = findServingOnHost(view)
+      ? read()
+          .catch(read)
+          .catch((error: unknown) =>
+            errorCode(error) === undefined ? noteGap(gap) : noteFailure(gap, error),
+          )
+      : read().catch(() => undefined);
     const sample = await observeOrDefault(gap, sampling, undefined, timeoutMs);
-    return sample === undefined ? [] : [{ key, ...sample }];
+    return sample ? [{ key, ...sample }] : [];
   });
   const samples = (await Promise.all(reading)).flat();
   return samples.map(({ key, createdAtMs, history }) => {

@@ -67,7 +67,7 @@ async function compareMembers(host: HostFiles, evidence: ClusterEvidence): Promi
     return {};
   }
   const { compareLocalData } = await import('../data-directories/compare-local.js');
-  return { local: await compareLocalData(host, evidence.installations ?? []) };
+  return { local: await compareLocalData(host, evidence) };
 }
 
 async function examineHungDisk(
