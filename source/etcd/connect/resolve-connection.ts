@@ -265,7 +265,7 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
   throw await explainNoEtcd(host, discovery, search, { state, sudoCommand: inputs.sudoCommand });
 }
 
-/** True if `onLocalMember` has chosen another member than this one. */
+/** True if `onLocalMember` has chosen a member that this host's files do not describe. */
 function isOtherChosen(etcd: HostEtcd | undefined): boolean {
   const key = findChosenKey();
   return key !== undefined && (etcd === undefined || key !== keyOf(etcd));

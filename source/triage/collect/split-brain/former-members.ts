@@ -116,7 +116,7 @@ async function listCallers(
   listed: readonly string[],
 ): Promise<readonly KnownMember[]> {
   const own = parseEndpointUrl(peerUrls.find((url) => !isLoopbackUrl(url)) ?? '');
-  // The sockets of this host are not those of a container with its own network.
+  // A container with its own network has its own sockets, which this host does not list.
   if (own === undefined || container?.hasOwnNetwork) {
     return [];
   }

@@ -138,7 +138,7 @@ class Relations {
       countSharedNetworks(from.network, to.network),
       this.#lists(from, to) && this.#lists(to, from),
       from.clusterId !== undefined && from.clusterId === to.clusterId,
-      // A stopped instance may have belonged to either, so it must not prefer the one that runs.
+      // A stopped instance may have belonged to either peer, so it must not prefer the running peer.
       from.isRunning && to.isRunning,
     ].map(Number);
   }

@@ -31,9 +31,9 @@ export interface LocalCluster {
 interface Survey {
   /** The clusters with two or more local members, which are sorted by name. */
   readonly clusters: readonly LocalCluster[];
-  /** The processes and containers that are in none of them. */
+  /** The processes and containers that are in none of these clusters. */
   readonly singles: readonly Instance[];
-  /** All units, and the processes and containers that none of them runs. */
+  /** All units, and the processes and containers that no unit runs. */
   readonly all: readonly Instance[];
   readonly resolveOwn: ResolveOwn;
 }

@@ -126,7 +126,7 @@ export interface RouteSource {
   findCluster(host: HostFiles): Promise<LocalCluster | undefined>;
   /** The files that the cluster was just found in. */
   readonly host?: HostFiles | undefined;
-  /** Filled at each reading. */
+  /** Each reading of the host adds the URLs of its members. */
   readonly reachedUrls: Map<string, ReachedUrl>;
 }
 
@@ -184,7 +184,7 @@ export class RouteTable implements LocalRoutes {
   /** A reading stays valid for a member as long as its process lives. */
   async #readFor(findMember: (cluster: LocalCluster) => MemberInstance | undefined): Promise<Reading> {
     const latest = this.#latest;
-    // The reading that a stopped member has caused must not delay the others.
+    // The reading that a stopped member has caused must not delay the routes to the other members.
     const reading = this.#finished ?? (await latest.reading);
     const [member] = [reading.cluster, this.#first].flatMap((each) => (each && findMember(each)) ?? []);
     const pid = member?.program?.pid;
@@ -229,7 +229,7 @@ export class RouteTable implements LocalRoutes {
   }
 }
 
-/** Finds the present state of these members, and the members that have joined them. The order of the earlier stays. */
+/** Finds the present state of these members, and the members that have joined them. The earlier members keep their order. */
 export async function findAgain(
   host: HostFiles,
   { members }: LocalCluster,
