@@ -112,7 +112,7 @@ export function planRepair(
   const steps = [...repair.steps, ...listSequelSteps(remedy)];
   const { etcd } = context;
   const nested = preview?.planned.kind === 'plan' ? preview.planned.plan : undefined;
-  const dataStep = nested?.steps.find((step) => step.kind === 'replace-data');
+  const [dataStep] = nested?.steps.flatMap((step) => (step.kind === 'replace-data' ? [step] : [])) ?? [];
   const usesDirectory = steps.some(({ command }) => command.words.some((word) => word.includes(directory)));
   const planSteps = repair.steps.map((step) =>
     createStep(step, journal, ports, step === preview?.step ? nested : undefined),
