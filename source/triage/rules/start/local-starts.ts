@@ -109,7 +109,7 @@ function describeObstacle({ view, down }: LocalDown): Text {
     return `follow the steps for ${name}`;
   }
   if (down.isRunning) {
-    return message`${name} runs, and may be waiting for a quorum. Its log: ${commandsOf(view).log}`;
+    return message`the member ${name} runs, and may be waiting for a quorum. Its log: ${commandsOf(view).log}`;
   }
   return down.data === 'empty' || hasNoWrites(view)
     ? `do not start ${name} without its data: it could bootstrap an empty cluster. Join it again once the others have a quorum`

@@ -235,13 +235,21 @@ function reportObservations(
     return reportOk(`no fault in the log, data and configuration of ${name}`, name);
   }
   const observed = [
-    down.isRunning
-      ? 'its client port accepts connections, but etcd does not respond'
-      : 'its client port accepts no connections',
+    describeSilence(down),
     ...(dismissed.length === 0 ? describeRepeatedError(evidence) : describeLog(lastRun, dismissed)),
   ];
   const rest = unchecked.length === 0 ? '' : chainFacts('. Not checked: ', unchecked);
   return reportUnknown(`why ${name} does not serve`, chainFacts(observed, rest), '', name);
+}
+
+/** The port of a container is dialled only while the container runs. */
+function describeSilence({ etcd: { container }, isRunning }: DownMember): string {
+  if (container !== undefined && container.state !== 'running') {
+    return `its container is ${container.state}`;
+  }
+  return isRunning
+    ? 'its client port accepts connections, but etcd does not respond'
+    : 'its client port accepts no connections';
 }
 
 /**
