@@ -23,7 +23,7 @@ import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
 import { findMissingSudo, findSudo, formatOwnProgram } from '../../local/find-sudo.js';
 import { setResolvedFlags } from '../../messages/caller.js';
-import type { CommandFlags } from '../../messages/command-flags.js';
+import { type CommandFlags, pinCluster } from '../../messages/command-flags.js';
 import type { ReadHost } from '../../triage/probe.js';
 import { createPasswordPrompt } from './ask-password.js';
 import { clusterName } from './cluster-name.js';
@@ -276,7 +276,7 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
   const { source, notes, origin, registryRoot, env, defaults } = resolved;
   debugLog?.event('resolved', { source, cert: defaults?.values.get('cert') });
   const missingSudo = findMissingSudo(io.env);
-  const commandFlags = {
+  const ofConnection = {
     ...commandFlagsOf({
       flags,
       // A command can hide variables from a connection, but the operator's shell still has them.
@@ -289,6 +289,7 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
     ...(resolved.localRoutes && { reachedUrls: resolved.localRoutes.reachedUrls }),
     ...(missingSudo && { programAsRoot: `sudo ${missingSudo.etcdscope}`, hostSudo: resolved.hostSudo }),
   };
+  const commandFlags = resolved.needsEndpoints ? { ...pinCluster(ofConnection), implied: [] } : ofConnection;
   setResolvedFlags(commandFlags);
   return {
     contextName,

@@ -116,6 +116,8 @@ export interface Resolved {
   readonly findOwnMember?: () => Promise<HostEtcd | undefined>;
   /** True if only a process or a container runtime led to the endpoints. */
   readonly isOfInstance?: boolean | undefined;
+  /** True if `onLocalMember` has chosen a cluster that a command without flags would not open. */
+  readonly needsEndpoints?: boolean | undefined;
   /** The kine on this host, when its files led to it. */
   readonly sqlStore?: HostSqlStore | undefined;
   readonly readHost: (host?: HostFiles) => Promise<DiscoveredHost>;
@@ -226,7 +228,13 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
   const ofNamed = named && (await resolveInstance(named, discovery, registry, inputs));
   if (named !== undefined && ofNamed !== undefined) {
     const isOfInstance = discovery.etcd === undefined;
-    return { ...found, ...describeChosen(named, inputs), ...ofNamed, isOfInstance };
+    return {
+      ...found,
+      ...describeChosen(named, inputs),
+      ...ofNamed,
+      isOfInstance,
+      needsEndpoints: named.needsEndpoints,
+    };
   }
   if (isOtherChosen(discovery.etcd)) {
     throw new ConnectionError(`${findChosenKey()} is gone, or its settings give no connection`);
@@ -276,18 +284,28 @@ async function chooseNamedInstance(
   { etcd }: Discovery,
   search: DiscoveryInputs,
   { openHost }: ResolveInputs,
-): Promise<ChosenInstance | undefined> {
+): Promise<(ChosenInstance & Pick<Resolved, 'needsEndpoints'>) | undefined> {
   const key = isOtherChosen(etcd) ? findChosenKey() : undefined;
   if (key === undefined && (etcd === undefined || !(await mayHaveLocalPeers(search.host, etcd)))) {
     return undefined;
   }
   const { chooseCluster, findClusterOfFiles } = await import('./discovery/running/connect-cluster.js');
+  if (key === undefined) {
+    const ofFiles = etcd && (await findClusterOfFiles(search.host, etcd));
+    return ofFiles && chooseCluster(ofFiles, search, openHost);
+  }
   const { findClusterOf } = await import('./discovery/running/local-clusters.js');
-  const cluster =
-    key === undefined
-      ? etcd && (await findClusterOfFiles(search.host, etcd))
-      : await findClusterOf(search.host, key);
-  return cluster && chooseCluster(cluster, search, openHost);
+  const { isFoundWithoutFlags } = await import('./discovery/running/named-cluster.js');
+  const cluster = await findClusterOf(search.host, key);
+  if (cluster === undefined) {
+    return undefined;
+  }
+  // A stopped container that publishes no port has no endpoint that could be typed.
+  const hasEndpoint = cluster.members[0].candidate.endpoints.length > 0;
+  return {
+    ...(await chooseCluster(cluster, search, openHost)),
+    needsEndpoints: hasEndpoint && !(await isFoundWithoutFlags(search.host, etcd, cluster)),
+  };
 }
 
 const describeChosen = (chosen: ChosenInstance, { openHost }: ResolveInputs) => ({

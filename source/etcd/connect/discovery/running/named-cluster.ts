@@ -80,7 +80,8 @@ export async function describeNamedCluster(
   return { ...described, etcd: etcd && mark(etcd), ...(members && { members: members.map(mark) }) };
 }
 
-async function isFoundWithoutFlags(
+/** @param ofFiles the member that this host's files describe */
+export async function isFoundWithoutFlags(
   host: HostFiles,
   ofFiles: HostEtcd | undefined,
   { members }: LocalCluster,

@@ -356,6 +356,17 @@ test('a chosen member is the own member, and no other takes its place', async (t
   });
 });
 
+test('commands name the endpoints of a chosen member only if they would not find its cluster without them', async (t) => {
+  const host = await tree(t);
+  const needsEndpoints = (name: string) =>
+    onLocalMember(containerKey(name, 1), async () => (await resolve(host)).needsEndpoints);
+  await addProject(host, { name: 'shop' });
+  assert.equal(await needsEndpoints('shop'), false);
+  // The second member of this project has the default address.
+  await addProject(host, { name: 'blog', published: 379 });
+  assert.deepEqual([await needsEndpoints('shop'), await needsEndpoints('blog')], [true, false]);
+});
+
 test('three processes are one cluster, also at one port of three loopback addresses', async (t) => {
   const host = await tree(t);
   for (const n of numbers) {
