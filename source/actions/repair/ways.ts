@@ -257,6 +257,25 @@ function describeJoin(evidence: ClusterEvidence, peerUrl?: string): RepairWay {
 const offers = (options: Refusal['options'], flag: string): boolean =>
   options.some((option) => findOwnChoiceFlag(option) === flag);
 
+/** Returns the view of the local member that an option names with `--data-dir`. */
+function findNamedView(
+  { commands }: Refusal['options'][number],
+  evidence: ClusterEvidence,
+): ClusterEvidence | undefined {
+  const words = commands.flatMap((command) => command.words);
+  return listLocalViews(evidence).find((each) => words.includes(findLocal(each)?.etcd?.dataDirectory ?? ''));
+}
+
+const listNewClusters = (options: Refusal['options']): Refusal['options'] =>
+  options.filter((option) => findOwnChoiceFlag(option) === '--new-cluster');
+
+/** Finds the local member whose data a new cluster would get. The other ways are compared with that data. */
+export const findSourceView = (
+  options: Refusal['options'],
+  evidence: ClusterEvidence,
+): ClusterEvidence | undefined =>
+  listNewClusters(options).flatMap((option) => findNamedView(option, evidence) ?? [])[0];
+
 export const offersSalvage = (options: Refusal['options'], evidence: ClusterEvidence): boolean =>
   offers(options, '--new-cluster') && isDamaged(findDownMember(evidence));
 
@@ -273,19 +292,14 @@ export function listWays(
   const own = offersSalvage(options, evidence)
     ? describeSalvage(evidence, files, forecast)
     : describeIntactData(evidence);
-  const ownWays = options
-    .filter((option) => findOwnChoiceFlag(option) === '--new-cluster')
-    .map(({ commands }) => {
-      const words = commands.flatMap((command) => command.words);
-      const view = listLocalViews(evidence).find((each) =>
-        words.includes(findLocal(each)?.etcd?.dataDirectory ?? ''),
-      );
-      const { way } =
-        view === undefined || findLocal(view) === findLocal(evidence) ? own : describeIntactData(view);
-      return view === undefined
-        ? way
-        : { ...way, flags: [...way.flags, ...selectMember(findLocal(view)?.etcd ?? {})] };
-    });
+  const ownWays = listNewClusters(options).map((option) => {
+    const view = findNamedView(option, evidence);
+    const { way } =
+      view === undefined || findLocal(view) === findLocal(evidence) ? own : describeIntactData(view);
+    return view === undefined
+      ? way
+      : { ...way, flags: [...way.flags, ...selectMember(findLocal(view)?.etcd ?? {})] };
+  });
   const joins = options
     .filter((option) => findOwnChoiceFlag(option) === '--join')
     .map(({ commands }) => describeJoin(evidence, commands[0]?.words.at(-1)));

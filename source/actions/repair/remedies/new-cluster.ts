@@ -9,6 +9,7 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { keyOf } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { toCommand } from '../../../etcd/distributions/steps/remedy-step.js';
+import { hasNoKeys } from '../../../etcd/identity/choose-side.js';
 import { editProse, message } from '../../../messages/message.js';
 import { placeSettings } from '../../../messages/render.js';
 import { onExamined, onOtherHost, onThisHost } from '../../../messages/typed-command.js';
@@ -27,7 +28,7 @@ import {
   listRequiredUnstartedVoters,
 } from '../../../triage/evidence/cluster/quorum.js';
 import { isRunning, memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
-import { describeLocalData } from '../../../triage/evidence/data-directories/local-data.js';
+import { describeLocalData, findNewestLocal } from '../../../triage/evidence/data-directories/local-data.js';
 import {
   type DownMember,
   findDownMember,
@@ -137,15 +138,8 @@ function offerDataChoices(evidence: ClusterEvidence): Refusal | undefined {
       [onThisHost('repair', '--user=root')],
     );
   }
-  const salvage = isDamaged(down) ? ', as far as it can be salvaged' : '';
-  const newCluster = {
-    text: isOnlyCopy
-      ? 'Here: continue with what can be salvaged. The plan shows what comes back, and the damaged files are kept'
-      : `Here, only if the other members are lost permanently and none has newer data: continue ${hasSeveralLocal(evidence) ? '' : 'alone '}with ${nameOwnData(evidence)}${salvage}. The last writes may be missing`,
-    commands: [
-      onExamined('repair', '--new-cluster', ...(hasSeveralLocal(evidence) ? selectOwnMember(evidence) : [])),
-    ],
-  };
+  const survivor = findSurvivor(evidence);
+  const newCluster = offerNewCluster(survivor ?? evidence, isOnlyCopy);
   const backup = {
     text: 'Here: go back to a backup. All later writes are lost',
     commands: [onExamined('repair', '--from', 'BACKUP')],
@@ -153,15 +147,39 @@ function offerDataChoices(evidence: ClusterEvidence): Refusal | undefined {
   const others = isOnlyCopy ? [] : offerOtherStarts(evidence);
   const cluster = isOnlyCopy ? 'it is the only voting member' : 'no quorum responds';
   if (down?.data === 'empty') {
-    return describeEmptyChoices(evidence, down, { reason: cluster, options: [...others, backup] });
+    const options = [...others, ...(survivor === undefined ? [] : [newCluster]), backup];
+    return describeEmptyChoices(evidence, down, { reason: cluster, options });
   }
   return {
     reason: isUnusable
-      ? `${nameOwnMember(evidence)} cannot start on its data, and ${cluster}`
+      ? `${nameSubject(evidence)} cannot start on its data, and ${cluster}`
       : 'the quorum is lost, and this host alone cannot bring it back',
     options: [...others, newCluster, backup],
   };
 }
+
+function offerNewCluster(source: ClusterEvidence, isOnlyCopy: boolean): Refusal['options'][number] {
+  const salvage = isDamaged(findDownMember(source)) ? ', as far as it can be salvaged' : '';
+  return {
+    text: isOnlyCopy
+      ? 'Here: continue with what can be salvaged. The plan shows what comes back, and the damaged files are kept'
+      : `Here, only if the other members are lost permanently and none has newer data: continue ${hasSeveralLocal(source) ? '' : 'alone '}with ${nameOwnData(source)}${salvage}. The last writes may be missing`,
+    commands: [
+      onExamined('repair', '--new-cluster', ...(hasSeveralLocal(source) ? selectOwnMember(source) : [])),
+    ],
+  };
+}
+
+/** Returns the view of the local member with the keys to keep. The member that a finding is about may have lost them. */
+function findSurvivor(evidence: ClusterEvidence): ClusterEvidence | undefined {
+  const newest = findNewestLocal(evidence);
+  const data = newest && describeLocalData(newest);
+  return data === undefined || hasNoKeys(data) ? undefined : newest;
+}
+
+/** A name cannot begin a sentence, because it would get a capital letter. */
+const nameSubject = (view: ClusterEvidence): string =>
+  `${hasSeveralLocal(view) ? 'the member ' : ''}${nameOwnMember(view)}`;
 
 function offerOtherStarts(evidence: ClusterEvidence): Refusal['options'] {
   const remote = listOthers(evidence).filter((each) => findLocalOf(evidence, each) === undefined);
@@ -201,7 +219,7 @@ function describeEmptyChoices(
   }));
   const firstStart = start === undefined ? [] : [{ text: message`Here, ${start}`, commands: [] }];
   return {
-    reason: `${nameOwnMember(evidence)} has no data, and ${reason}${doubt}`,
+    reason: `${nameSubject(evidence)} has no data, and ${reason}${doubt}`,
     options: [...elsewhere, ...options, ...firstStart],
   };
 }

@@ -1,8 +1,8 @@
 import { listKnownBackups } from '../../../actions/repair/known-backups.js';
-import { onMember } from '../../../actions/repair/local-members.js';
+import { findMemberKey, onMember } from '../../../actions/repair/local-members.js';
 import { forecastSalvage } from '../../../actions/repair/salvage-forecast.js';
 import type { RepairOutcome } from '../../../actions/repair/screen.js';
-import { listBases, listWays, offersSalvage } from '../../../actions/repair/ways.js';
+import { findSourceView, listBases, listWays, offersSalvage } from '../../../actions/repair/ways.js';
 import type { Task } from '../../../etcd/snapshots/restore-snapshot.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { findViewByKey } from '../../../triage/evidence/host/own-member.js';
@@ -17,14 +17,16 @@ export async function prepareWays(
   services: Services,
   { signal, onProgress }: Task,
 ): Promise<WaysDialog> {
-  const evidence = (member === undefined ? undefined : findViewByKey(cluster, member)) ?? cluster;
+  const source = findSourceView(next, cluster);
+  const key = (source && findMemberKey(source)) ?? member;
+  const evidence = (key === undefined ? undefined : findViewByKey(cluster, key)) ?? cluster;
   onProgress('Looking for backups…');
   const { files, problems } = next.some((option) => findOwnChoiceFlag(option) === '--from')
     ? await listKnownBackups(evidence, services, signal)
     : { files: [], problems: [] };
   const { environment, readHost } = services;
   const forecast = offersSalvage(next, evidence)
-    ? await onMember(member, () =>
+    ? await onMember(key, () =>
         forecastSalvage(listBases(files, evidence), {
           environment,
           readHost,

@@ -13,6 +13,7 @@ import { judgeJournal } from '../../../../source/actions/repair/judge-journal.js
 import { listSequelSteps } from '../../../../source/actions/repair/local-members.js';
 import type { Choices, Remedy } from '../../../../source/actions/repair/remedy.js';
 import { checkSharedDisks } from '../../../../source/actions/repair/shared-disks.js';
+import { findSourceView, listWays } from '../../../../source/actions/repair/ways.js';
 import { keyOf } from '../../../../source/etcd/distributions/installation.js';
 import { supervisorOf } from '../../../../source/etcd/distributions/registry.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
@@ -139,6 +140,18 @@ test('a new cluster gets the newest data, after all containers have stopped', as
     ...join(2, flags),
   ]);
   assert.deepEqual(remedy.afterwards, []);
+});
+
+test('after two members have lost their data, the first way continues with the third', async () => {
+  const empty = { ...wiped, ...stopped };
+  const evidence = composeHost(empty, empty, {});
+  const proposal = await propose(evidence);
+  assert.ok('options' in proposal);
+  const source = findSourceView(proposal.options, evidence) ?? assert.fail('no new cluster is offered');
+  const [first] = listWays(proposal.options, source, []);
+  assert.deepEqual(first?.flags, ['--new-cluster', '--data-dir', '/volumes/m3']);
+  assert.match(first.title, /m3’s data, at rev 21/u);
+  assert.deepEqual(await listOptions(composeHost(empty, empty, empty)), ['repair --from BACKUP']);
 });
 
 test('the operator chooses the data if a member’s data was not read', async () => {
