@@ -92,71 +92,108 @@ export function compareClusters(
     ...compareMembers(earlier, later),
     hasSameId: haveSameId(earlier, later),
   };
-  const rescued = evidence.hasSameId
-    ? undefined
-    : (followRescues(earlier, later, rescues) ??
-      followRescues(later, earlier, rescues) ??
-      inferRescue(earlier, later, evidence));
-  const { conflictRevision, sharedRevision, sharesCreation } = evidence;
-  if (conflictRevision !== undefined) {
-    const differ = `their histories differ at revision ${formatNumber(conflictRevision)}`;
-    return sharesCreation || conflictRevision > (rescued ?? Infinity)
-      ? {
-          ...describeDivergence(differ, sharedRevision),
-          conflictRevision,
-          ...(rescued !== undefined && { rescuedRevision: rescued }),
-        }
-      : { relation: 'unrelated', reason: `${differ}, and no common past was found` };
+  const rescuedRevision = findRescueBetween(earlier, later, rescues, evidence);
+  if (evidence.conflictRevision !== undefined) {
+    return judgeConflict(evidence.conflictRevision, rescuedRevision, evidence);
   }
-  return rescued === undefined
-    ? compareWithoutConflict(earlier, later, evidence)
-    : compareAcrossRescue(earlier, rescued);
+  if (rescuedRevision !== undefined) {
+    return compareAcrossRescue(earlier, rescuedRevision);
+  }
+  // Twins can create the same keys in the same order, so an equal creation counts only with ids that not every host has.
+  const hasTellingCreation = evidence.sharesCreation && evidence.hasSameId && !evidence.isGeneric;
+  if (evidence.sharedRevision !== undefined || hasTellingCreation) {
+    return compareWithCommonPast(earlier, later, evidence);
+  }
+  // The histories neither agree nor conflict, so only ids and members are left.
+  return evidence.hasSameId
+    ? compareEqualIds(earlier, later, evidence)
+    : compareOtherIds(earlier, later, evidence);
 }
 
-const describeDivergence = (difference: string, sharedRevision: number | undefined): Comparison =>
-  sharedRevision === undefined
-    ? {
-        relation: 'diverged',
-        reason: `${difference}, and no write was found that both have`,
-        mayBeTwin: true,
-      }
-    : { relation: 'diverged', reason: `they have a common past, but ${difference}` };
+/** Histories that conflict have forked if anything shows a common past. Otherwise they are of two clusters. */
+function judgeConflict(
+  conflictRevision: number,
+  rescuedRevision: number | undefined,
+  { sharedRevision, sharesCreation }: Evidence,
+): Comparison {
+  const differ = `their histories differ at revision ${formatNumber(conflictRevision)}`;
+  const isAfterRescue = rescuedRevision !== undefined && conflictRevision > rescuedRevision;
+  if (!sharesCreation && !isAfterRescue) {
+    return { relation: 'unrelated', reason: `${differ}, and no common past was found` };
+  }
+  return {
+    ...describeDivergence(differ, sharedRevision),
+    conflictRevision,
+    ...(rescuedRevision !== undefined && { rescuedRevision }),
+  };
+}
+
+function describeDivergence(difference: string, sharedRevision: number | undefined): Comparison {
+  if (sharedRevision === undefined) {
+    const reason = `${difference}, and no write was found that both have`;
+    return { relation: 'diverged', reason, mayBeTwin: true };
+  }
+  return { relation: 'diverged', reason: `they have a common past, but ${difference}` };
+}
 
 const haveSameId = (one: ClusterIdentity, other: ClusterIdentity): boolean =>
   one.clusterId === undefined || other.clusterId === undefined
     ? compareMembers(one, other).sharesId
     : one.clusterId === other.clusterId;
 
-/** Returns the highest revision of `source` that the recorded rescues have carried into `result`. */
+/** Returns the last revision that both can have in common, or undefined if no rescue is known to separate them. */
+function findRescueBetween(
+  earlier: ClusterIdentity,
+  later: ClusterIdentity,
+  rescues: readonly Rescue[],
+  evidence: Evidence,
+): number | undefined {
+  // Every rescue changes the ids.
+  if (evidence.hasSameId) {
+    return undefined;
+  }
+  const recorded = followRescues(earlier, later, rescues) ?? followRescues(later, earlier, rescues);
+  return recorded ?? inferRescue(earlier, later, evidence);
+}
+
+/**
+ * Follows the recorded rescues from `result` back to `source`.
+ * @returns the highest revision of `source` that they have carried into `result`, or undefined if they do not lead there
+ */
 function followRescues(
   source: ClusterIdentity,
   result: ClusterIdentity,
   rescues: readonly Rescue[],
 ): number | undefined {
   const rescue = rescues.find(({ clusterId }) => clusterId === result.clusterId);
-  if (rescue === undefined || haveSameId(source, rescue.previous)) {
-    return rescue?.revision;
+  if (rescue === undefined) {
+    return undefined;
   }
-  const before = followRescues(
-    source,
-    rescue.previous,
-    rescues.filter((each) => each !== rescue),
-  );
-  return before === undefined ? undefined : Math.min(before, rescue.revision);
+  if (haveSameId(source, rescue.previous)) {
+    return rescue.revision;
+  }
+  const otherRescues = rescues.filter((each) => each !== rescue);
+  const carriedBefore = followRescues(source, rescue.previous, otherRescues);
+  return carriedBefore === undefined ? undefined : Math.min(carriedBefore, rescue.revision);
 }
 
 /** Other hosts and earlier releases have no record. The id says at which revision a cluster was rescued, but not from which cluster. */
 function inferRescue(
   earlier: ClusterIdentity,
   later: ClusterIdentity,
-  evidence: Evidence,
+  { sharedRevision, sharesPeerUrl, isGeneric }: Evidence,
 ): number | undefined {
-  const revision = findRescuedRevision(later.clusterId);
-  const { sharedRevision, sharesPeerUrl, isGeneric } = evidence;
-  const isLinked = sharedRevision !== undefined || (sharesPeerUrl && !isGeneric);
+  const rescuedRevision = findRescuedRevision(later.clusterId);
+  if (rescuedRevision === undefined) {
+    return undefined;
+  }
+  // Without a common write, only a peer URL that not every host has can link the two.
+  if (sharedRevision === undefined) {
+    return sharesPeerUrl && !isGeneric ? rescuedRevision : undefined;
+  }
   // A snapshot without a cluster id may be of the rescued cluster itself, with members that were replaced since.
-  const mayBeAfter = earlier.clusterId === undefined && (sharedRevision ?? 0) > (revision ?? 0);
-  return isLinked && !mayBeAfter ? revision : undefined;
+  const mayBeAfterRescue = earlier.clusterId === undefined && sharedRevision > rescuedRevision;
+  return mayBeAfterRescue ? undefined : rescuedRevision;
 }
 
 function compareAcrossRescue({ revision }: ClusterIdentity, rescuedRevision: number): Comparison {
@@ -168,30 +205,27 @@ function compareAcrossRescue({ revision }: ClusterIdentity, rescuedRevision: num
       rescuedRevision,
     };
   }
-  return revision <= rescuedRevision
-    ? { relation: 'ancestor', reason: rescue, rescuedRevision }
-    : {
-        relation: 'diverged',
-        reason: `${rescue}, and only one side has the later writes up to revision ${formatNumber(revision)}`,
-        rescuedRevision,
-      };
+  if (revision <= rescuedRevision) {
+    return { relation: 'ancestor', reason: rescue, rescuedRevision };
+  }
+  const reason = `${rescue}, and only one side has the later writes up to revision ${formatNumber(revision)}`;
+  return { relation: 'diverged', reason, rescuedRevision };
 }
 
-function compareWithoutConflict(
+/** Revisions only grow, so a lower revision of `later` means lost writes. Undefined unless both were read, and show that. */
+function findRevisionDrop({ revision: from }: ClusterIdentity, { revision: to }: ClusterIdentity) {
+  return from !== undefined && to !== undefined && from > to ? { from, to } : undefined;
+}
+
+function compareWithCommonPast(
   earlier: ClusterIdentity,
   later: ClusterIdentity,
-  evidence: Evidence,
+  { sharedRevision, hasSameId }: Evidence,
 ): Comparison {
-  const { sharedRevision, sharesCreation, hasSameId, isGeneric } = evidence;
-  const [from, to] = [earlier.revision ?? 0, later.revision ?? Infinity];
-  if (sharedRevision === undefined && !(sharesCreation && hasSameId && !isGeneric)) {
-    return hasSameId ? compareEqualIds(earlier, later, evidence) : compareOtherIds(earlier, later, evidence);
-  }
-  if (from > to) {
-    return describeDivergence(
-      `the revision went back from ${formatNumber(from)} to ${formatNumber(to)}`,
-      sharedRevision,
-    );
+  const drop = findRevisionDrop(earlier, later);
+  if (drop !== undefined) {
+    const difference = `the revision went back from ${formatNumber(drop.from)} to ${formatNumber(drop.to)}`;
+    return describeDivergence(difference, sharedRevision);
   }
   if (sharedRevision === undefined) {
     return {
@@ -217,7 +251,7 @@ function compareEqualIds(
   if (earlier.revision === 1) {
     return { relation: 'same', reason: 'their ids agree, and nothing had been written yet' };
   }
-  if ((earlier.revision ?? 0) > (later.revision ?? Infinity)) {
+  if (findRevisionDrop(earlier, later) !== undefined) {
     return unknown('the revision went back');
   }
   if (earlier.history !== undefined && later.history !== undefined) {

@@ -52,7 +52,7 @@ export async function compareKeys(
       }
       const put = samplePut(change, validUntil);
       const old = living.get(put.key);
-      if (old === undefined || findConflict(old, put) !== Infinity) {
+      if (old === undefined || findConflict(old, put) !== undefined) {
         counts.conflicting += 1;
       } else if (old.modRevision === put.modRevision) {
         counts.shared += 1;

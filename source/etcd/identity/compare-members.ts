@@ -20,10 +20,11 @@ export interface MemberOverlap {
   readonly sharesName: boolean;
   readonly sharesPeerUrl: boolean;
   /**
-   * True if a side has only loopback peer URLs. Any host can have these URLs, and the ids that etcd derives
-   * from them.
+   * True if a side has only loopback peer URLs, or if neither lists members. Any host can have these URLs, and the
+   * ids that etcd derives from them.
    */
   readonly isGeneric: boolean;
+  /** True if both have the same default peer URL, such as `localhost:2380`. */
   readonly hasDefaultUrl: boolean;
 }
 

@@ -64,79 +64,106 @@ export interface HistoryOverlap {
 /** Two installations of one application, such as Kubernetes, can begin with a few identical writes. */
 export const bootstrap = { revisionsMax: 16, repeatedKeysMin: 8 };
 
+/** Two puts of one key, one from each sample. */
+type Pair = readonly [SampledPut, SampledPut];
+
 export function compareHistories(one: HistorySample, other: HistorySample): HistoryOverlap {
   const othersByKey = Map.groupBy(other.puts, ({ key }) => key);
-  const pairs = one.puts.flatMap((put) =>
-    (othersByKey.get(put.key) ?? []).map((each) => [put, each] as const),
-  );
-  const conflict = [
-    ...pairs.map(([a, b]) => findConflict(a, b)),
+  const pairs = one.puts.flatMap((put) => (othersByKey.get(put.key) ?? []).map((each): Pair => [put, each]));
+  const [conflictRevision] = [
+    ...pairs.flatMap(([a, b]) => findConflict(a, b) ?? []),
     ...listMissing(one.puts, other),
     ...listMissing(other.puts, one),
-  ].reduce((lowest, revision) => Math.min(lowest, revision), Infinity);
-  const created = pairs.filter(
-    ([a, b]) => a.createRevision === b.createRevision && a.createRevision < conflict,
+  ].toSorted((a, b) => a - b);
+  const isBeforeConflict = (revision: number) =>
+    conflictRevision === undefined || revision < conflictRevision;
+  const equalCreations = pairs.filter(
+    ([a, b]) => a.createRevision === b.createRevision && isBeforeConflict(a.createRevision),
   );
-  const repeated = pairs.filter(([a, b]) => Math.min(a.createRevision, b.createRevision) >= conflict);
-  const countKeys = (some: typeof pairs): number => new Set(some.map(([{ key }]) => key)).size;
-  const isCoincidence =
-    conflict <= bootstrap.revisionsMax &&
-    countKeys(repeated) >= Math.max(bootstrap.repeatedKeysMin, 2 * countKeys(created));
-  const common = isCoincidence ? [] : created;
-  const shared = common.flatMap(([a, b]) =>
-    a.modRevision === b.modRevision && a.modRevision < conflict ? a.modRevision : [],
-  );
+  if (conflictRevision !== undefined && areTwoInstallations(pairs, equalCreations, conflictRevision)) {
+    return { conflictRevision, sharedRevision: undefined, sharesCreation: false };
+  }
+  const equalPuts = equalCreations
+    .filter(([a, b]) => a.modRevision === b.modRevision && isBeforeConflict(a.modRevision))
+    .map(([put]) => put.modRevision);
   return {
-    conflictRevision: conflict === Infinity ? undefined : conflict,
-    sharedRevision: shared.length === 0 ? undefined : Math.max(...shared),
-    sharesCreation: common.length > 0,
+    conflictRevision,
+    sharedRevision: equalPuts.length === 0 ? undefined : Math.max(...equalPuts),
+    sharesCreation: equalCreations.length > 0,
   };
 }
 
-/** Returns the revision at which two puts of one key exclude each other, or Infinity if one history can have both. */
-export function findConflict(one: SampledPut, other: SampledPut): number {
+/**
+ * True if an equal beginning is a coincidence, and no common past: the histories conflict very early, and afterwards
+ * each creates many of the same keys by itself.
+ */
+function areTwoInstallations(
+  pairs: readonly Pair[],
+  equalCreations: readonly Pair[],
+  conflictRevision: number,
+): boolean {
+  const countKeys = (some: readonly Pair[]): number => new Set(some.map(([{ key }]) => key)).size;
+  const repeatedKeys = countKeys(
+    pairs.filter(([a, b]) => a.createRevision >= conflictRevision && b.createRevision >= conflictRevision),
+  );
+  return (
+    conflictRevision <= bootstrap.revisionsMax &&
+    repeatedKeys >= bootstrap.repeatedKeysMin &&
+    repeatedKeys >= 2 * countKeys(equalCreations)
+  );
+}
+
+/** Returns the revision at which two puts of one key exclude each other, or undefined if one history can have both. */
+export function findConflict(one: SampledPut, other: SampledPut): number | undefined {
   const [older, newer] = one.modRevision <= other.modRevision ? [one, other] : [other, one];
   if (older.createRevision !== newer.createRevision) {
-    return newer.createRevision > older.validUntil
-      ? Infinity
-      : Math.max(older.createRevision, newer.createRevision);
+    // The key can have been deleted and created again, but not while the older put was current.
+    const mayBeRecreated = newer.createRevision > older.validUntil;
+    return mayBeRecreated ? undefined : Math.max(older.createRevision, newer.createRevision);
+  }
+  if (older.modRevision === newer.modRevision) {
+    const isSamePut = older.version === newer.version && older.checksum === newer.checksum;
+    return isSamePut ? undefined : newer.modRevision;
   }
   // etcd refuses a transaction that puts a key twice, so each update takes a revision of its own.
   const updates = newer.version - older.version;
-  const isPossible =
-    older.modRevision === newer.modRevision
-      ? updates === 0 && older.checksum === newer.checksum
-      : updates > 0 && updates <= newer.modRevision - older.validUntil;
-  return isPossible ? Infinity : newer.modRevision;
+  const freeRevisions = newer.modRevision - older.validUntil;
+  return updates > 0 && updates <= freeRevisions ? undefined : newer.modRevision;
 }
 
 /** Returns the revisions at which the sample would have to show one of these puts, and does not. */
 function listMissing(puts: readonly SampledPut[], sample: HistorySample): readonly number[] {
   const byKey = Map.groupBy(sample.puts, ({ key }) => key);
-  const existsAt = (put: SampledPut, revision: number): boolean =>
-    put.createRevision <= revision && revision <= put.validUntil;
   return puts.flatMap((put) => {
     const versions = byKey.get(put.key) ?? [];
-    const listings = sample.listings.filter(
-      ({ revision, first, last = put.key }) =>
-        first <= put.key &&
-        put.key <= last &&
-        existsAt(put, revision) &&
-        !versions.some((each) => existsAt(each, revision)),
+    const listingsWithoutKey = sample.listings.filter(
+      (listing) =>
+        coversKey(listing, put.key) &&
+        existsAt(put, listing.revision) &&
+        !versions.some((each) => existsAt(each, listing.revision)),
     );
-    const checkSpans = (revision: number, validUntil: number): readonly number[] =>
-      versions.some(({ modRevision }) => modRevision === revision)
-        ? []
-        : sample.spans
-            .filter(
-              ({ first, last, compacted }) =>
-                first <= revision && revision <= last && validUntil >= compacted,
-            )
-            .map(({ compacted }) => Math.max(revision, compacted));
+    const listSpansWithoutPut = (revision: number, validUntil: number): readonly number[] => {
+      if (versions.some(({ modRevision }) => modRevision === revision)) {
+        return [];
+      }
+      // A compaction drops a put that was replaced before it, so only a put that was still current can be missing.
+      return sample.spans
+        .filter(
+          ({ first, last, compacted }) => first <= revision && revision <= last && validUntil >= compacted,
+        )
+        .map(({ compacted }) => Math.max(revision, compacted));
+    };
     return [
-      ...listings.map(({ revision }) => revision),
-      ...checkSpans(put.modRevision, put.validUntil),
-      ...checkSpans(put.createRevision, put.createRevision),
+      ...listingsWithoutKey.map(({ revision }) => revision),
+      ...listSpansWithoutPut(put.modRevision, put.validUntil),
+      // The put that created the key is known to be current only at its own revision.
+      ...listSpansWithoutPut(put.createRevision, put.createRevision),
     ];
   });
 }
+
+const coversKey = ({ first, last }: KeyListing, key: ByteString): boolean =>
+  first <= key && (last === undefined || key <= last);
+
+const existsAt = (put: SampledPut, revision: number): boolean =>
+  put.createRevision <= revision && revision <= put.validUntil;

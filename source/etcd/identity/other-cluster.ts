@@ -29,15 +29,26 @@ export function explainOtherCluster(
     case 'unrelated':
       return `is of another cluster (${reason})`;
     case 'diverged': {
-      // A cluster diverges from its own backups when it is restored. So does a clone on other hosts, such as staging.
-      const isEarlyFork =
-        hasDefaultUrl && rescuedRevision === undefined && (conflictRevision ?? 0) <= bootstrap.revisionsMax;
-      return conflictRevision === undefined || (isSamePlace && !mayBeTwin && !isEarlyFork)
-        ? undefined
-        : suspicion;
+      // The cluster only lacks later writes of the data, as after a restore of an older backup.
+      if (conflictRevision === undefined) {
+        return undefined;
+      }
+      // A restored cluster conflicts with its own backups. So does a clone on other hosts, such as staging, or a twin.
+      if (!isSamePlace || mayBeTwin) {
+        return suspicion;
+      }
+      // Two installations with etcd's default URL look like one place, and their first few writes can be equal.
+      const isEarlyFork = rescuedRevision === undefined && conflictRevision <= bootstrap.revisionsMax;
+      return hasDefaultUrl && isEarlyFork ? suspicion : undefined;
     }
-    case 'unknown':
+    case 'unknown': {
+      // Members speak against the data only if both sides list some, and have neither an id nor a URL in common.
+      if (!isKnown || isSamePlace) {
+        return undefined;
+      }
       // A host without data that replaces a lost one often has only its name.
-      return !isKnown || isSamePlace || (sharesName && cluster.history === undefined) ? undefined : suspicion;
+      const mayBeReplacement = sharesName && cluster.history === undefined;
+      return mayBeReplacement ? undefined : suspicion;
+    }
   }
 }

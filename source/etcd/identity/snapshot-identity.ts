@@ -14,6 +14,8 @@ import { type HistorySample, type KeyListing, type SampledPut, samplePut } from 
 const runMax = { entries: 256, bytes: 512 << 10 };
 /** The number of revisions up to the other side's revision that are sampled. */
 const overlapRevisions = 16;
+/** The revision of a cluster without writes. A database that was never compacted is complete from there. */
+const initialRevision = 1;
 
 /**
  * Reads the members and the oldest and newest changes of a snapshot or of a member's `snap/db`: a megabyte or
@@ -28,10 +30,10 @@ export async function readSnapshotIdentity(
 ): Promise<ClusterIdentity> {
   const database = await openDatabase(file.database);
   const [changes, meta] = [await database.findBucket('key'), await database.findBucket('meta')];
-  const finished = decodeCompactRevision(await meta?.get(metaKeys.finishedCompaction)) ?? 1;
+  const finished = decodeCompactRevision(await meta?.get(metaKeys.finishedCompaction)) ?? initialRevision;
   const compacted = Math.max(
     finished,
-    decodeCompactRevision(await meta?.get(metaKeys.scheduledCompaction)) ?? 1,
+    decodeCompactRevision(await meta?.get(metaKeys.scheduledCompaction)) ?? initialRevision,
   );
   const newest = ((await changes?.lastEntries(runMax.bytes)) ?? []).slice(0, runMax.entries).toReversed();
   const revision = Math.max(compacted, revisionOf(newest.at(-1)));
@@ -39,13 +41,13 @@ export async function readSnapshotIdentity(
     const { entries, isComplete } = await readEntries(changes, encodeRevisionKey(first, 0, false));
     return { entries, first, last: isComplete ? revision : revisionOf(entries.at(-1)) - 1 };
   };
-  const oldest = await readFrom(1);
+  const oldest = await readFrom(initialRevision);
   const isWhole = oldest.last === revision;
   const runs = isWhole
     ? [oldest]
     : [oldest, { entries: newest, first: revisionOf(newest[0]) + 1, last: revision }];
   if (!isWhole && against?.revision !== undefined && against.revision < revision) {
-    runs.push(await readFrom(Math.max(1, against.revision - overlapRevisions)));
+    runs.push(await readFrom(Math.max(initialRevision, against.revision - overlapRevisions)));
   }
   const samples = runs.map((run) => sampleRun(run, finished));
   const wholeListings = isWhole
@@ -73,7 +75,8 @@ export async function findBumpAfter(
 ): Promise<number | undefined> {
   const changes = await (await openDatabase(file.database)).findBucket('key');
   const [first] = (await readEntries(changes, encodeRevisionKey(revision, 0, false))).entries;
-  return first?.value.length === 0 && revisionOf(first) > revision ? revisionOf(first) : undefined;
+  const isBump = first?.value.length === 0;
+  return isBump && revisionOf(first) > revision ? revisionOf(first) : undefined;
 }
 
 /** Consecutive changes, which include all that are stored of the revisions `first` to `last`. */
@@ -84,7 +87,7 @@ interface Run {
 }
 
 const revisionOf = (entry: DatabaseEntry | undefined): number =>
-  entry === undefined ? 1 : decodeRevisionKey(entry.key).main;
+  entry === undefined ? initialRevision : decodeRevisionKey(entry.key).main;
 
 async function readEntries(bucket: Bucket | undefined, start?: Uint8Array) {
   const entries: DatabaseEntry[] = [];
@@ -114,7 +117,9 @@ function sampleRun({ entries, last }: Run, compacted: number): Omit<HistorySampl
     if (tombstone) {
       listings.push({ revision: main, first: key, last: key });
     } else if (next !== main) {
-      puts.push(samplePut(stored, next === undefined ? Math.max(main, last, compacted) : next - 1));
+      // A put is current until the next change of its key, or else as far as the run or the compaction shows.
+      const validUntil = next === undefined ? Math.max(main, last, compacted) : next - 1;
+      puts.push(samplePut(stored, validUntil));
     }
   }
   return { puts, listings };

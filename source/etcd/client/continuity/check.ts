@@ -133,7 +133,7 @@ function compareKey(write: SeenWrite, kv: KeyValue): Comparison {
   if (kv.modRevision > write.modRevision) {
     // kine counts no versions, and a key from a scan may lack its version.
     const hasVersions = (write.version > 0 && kv.version > 1) || kv.createRevision !== write.createRevision;
-    return hasVersions && findConflict(write, samplePut(kv, kv.modRevision)) < Infinity
+    return hasVersions && findConflict(write, samplePut(kv, kv.modRevision)) !== undefined
       ? 'different'
       : 'compacted';
   }
