@@ -52,10 +52,11 @@ export class BackupOwners {
   readonly #backups: readonly Backup[];
   readonly #diverged: ReadonlySet<string>;
   readonly #verdicts = new Map<Backup, Ownership>();
-  /** The verdicts for which all keys were compared. */
-  readonly #keyVerdicts = new Map<Backup, Ownership | undefined>();
-  readonly #witnesses = new Set<Backup>();
-  readonly #witnessed = new Set<Backup>();
+  /** The results of comparing all keys, which reads both backups to their ends. */
+  readonly #keyVerdicts = new Map<Backup, Ownership | 'inconclusive'>();
+  /** The backups after which the revision went back. */
+  readonly #rolledBack = new Set<Backup>();
+  readonly #rollbackProofs = new Set<Backup>();
 
   /** @param diverged the names in this host's record */
   constructor(
@@ -78,6 +79,7 @@ export class BackupOwners {
     if (findRescuedRevision(clusterId) === undefined) {
       return sameId;
     }
+    // An id that has saved since our first backup is of a cluster that still exists, so it is not our source.
     const firstMs = sameId.reduce((least, each) => Math.min(least, each.savedAtMs), savedAtMs);
     const activeIds = new Set(
       backups.filter((each) => each.savedAtMs > firstMs).map((each) => each.clusterId),
@@ -105,14 +107,14 @@ export class BackupOwners {
    * True for a backup whose name proves to every host that the revision went back after an earlier backup. It
    * must stay.
    */
-  isWitness(backup: Backup): boolean {
-    return this.#witnesses.has(backup);
+  provesRollback(backup: Backup): boolean {
+    return this.#rollbackProofs.has(backup);
   }
 
   listDiverged(): readonly Backup[] {
-    return [...this.#verdicts].flatMap(([backup, { kind }]) =>
-      kind === 'diverged' || kind === 'bumped' ? backup : [],
-    );
+    return [...this.#verdicts]
+      .filter(([, { kind }]) => kind === 'diverged' || kind === 'bumped')
+      .map(([backup]) => backup);
   }
 
   /** Says why expired backups stay, in a sentence for each cause. Clusters with other ids need no mention. */
@@ -134,37 +136,47 @@ export class BackupOwners {
     return [...problems, ...describeStaying(damaged, damageSentence)];
   }
 
-  /** A file that could never be read is not known to be damaged. It does not count as this cluster's either. */
   async isDamaged(backup: Backup, checksHash: boolean): Promise<boolean> {
-    return (
-      (await this.#destination.isDamaged(backup, checksHash)) &&
-      (this.#verdicts.get(backup)?.kind === 'own' ||
-        (await this.#destination.readIdentity(backup, 'quick')).failure === undefined)
-    );
+    if (!(await this.#destination.isDamaged(backup, checksHash))) {
+      return false;
+    }
+    if (this.#verdicts.get(backup)?.kind === 'own') {
+      return true;
+    }
+    // A file that could never be read is not known to be damaged. It does not count as this cluster's either.
+    return (await this.#destination.readIdentity(backup, 'quick')).kind !== 'unreadable';
   }
 
+  /** Judges an older backup by samples of its history. Any sign of lost writes overrules samples that agree. */
   async #judge(backup: Backup, reading: ReadDepth): Promise<Ownership> {
     const sampled = await this.#judgeSamples(backup, reading);
-    const rollback = sampled.kind === 'unrelated' ? undefined : await this.#findRollback(backup);
-    if (sampled.kind === 'unrelated' || sampled.kind === 'diverged') {
+    if (sampled.kind === 'unrelated') {
       return sampled;
     }
-    const bumped = await this.#judgeBump(backup);
-    if (bumped !== undefined) {
-      return bumped;
+    // This search comes before the next verdicts, because it also protects the backup that proves the rollback.
+    const rollback = await this.#judgeRollback(backup);
+    if (sampled.kind === 'diverged') {
+      return sampled;
     }
-    if (rollback !== undefined || this.#diverged.has(basename(backup.path))) {
-      return { kind: 'diverged', reason: rollback ?? 'an earlier run found that' };
+    const loss = (await this.#judgeBump(backup)) ?? rollback;
+    if (loss !== undefined) {
+      return loss;
+    }
+    if (this.#diverged.has(basename(backup.path))) {
+      return { kind: 'diverged', reason: 'an earlier run found that' };
     }
     // The traces of a restore fade with each write, so the previous backup is compared long before it expires.
-    const { clusterId, savedAtMs } = this.#saved;
-    const previous = this.#backups.findLast(
-      (each) => each.clusterId === clusterId && each.savedAtMs < savedAtMs,
-    );
-    if ((reading === 'full' || backup === previous) && !this.#keyVerdicts.has(backup)) {
+    const needsAllKeys = reading === 'full' || backup === this.#findPrevious();
+    if (needsAllKeys && !this.#keyVerdicts.has(backup)) {
       this.#keyVerdicts.set(backup, await this.#judgeKeys(backup));
     }
-    return this.#keyVerdicts.get(backup) ?? sampled;
+    const byKeys = this.#keyVerdicts.get(backup);
+    return byKeys === undefined || byKeys === 'inconclusive' ? sampled : byKeys;
+  }
+
+  #findPrevious(): Backup | undefined {
+    const { clusterId, savedAtMs } = this.#saved;
+    return this.#backups.findLast((each) => each.clusterId === clusterId && each.savedAtMs < savedAtMs);
   }
 
   /** A bump does not say from which revision it started, so only a change that the cluster has kept clears a backup. */
@@ -176,8 +188,8 @@ export class BackupOwners {
       : { kind: 'bumped', reason: `the revision was raised to ${formatNumber(bumped)} after it` };
   }
 
-  /** Looks for a later backup of this cluster with a lower revision. @returns a clause */
-  async #findRollback(backup: Backup): Promise<string | undefined> {
+  /** A later backup of this cluster with a lower revision proves that a restore has dropped writes of this backup. */
+  async #judgeRollback(backup: Backup): Promise<Ownership | undefined> {
     const { recorded, savedAtMs } = this.#saved;
     const lower = this.#backups.filter(
       (each) =>
@@ -186,49 +198,62 @@ export class BackupOwners {
         backup.savedAtMs < each.savedAtMs &&
         each.savedAtMs < savedAtMs,
     );
-    // Timestamps from two hosts give an order only if they differ by more than the possible clock skew.
-    const distant = lower.filter((each) => isFutureDated(each.savedAtMs, backup.savedAtMs));
-    const local = lower.filter((each) => [backup, each].every(({ path }) => recorded.has(basename(path))));
-    for (const later of new Set([...distant, ...local])) {
+    // Timestamps give an order only if they differ by more than the possible clock skew, or if this host made both.
+    const laterByAnyClock = lower.filter((each) => isFutureDated(each.savedAtMs, backup.savedAtMs));
+    const laterByOwnClock = lower.filter((each) =>
+      [backup, each].every(({ path }) => recorded.has(basename(path))),
+    );
+    for (const later of new Set([...laterByAnyClock, ...laterByOwnClock])) {
       // After a second restore, the backup that shows the first restore has diverged, too.
-      if ((await this.isOwn(later)) || this.#witnessed.has(later)) {
-        this.#witnessed.add(backup);
-        if (distant.includes(later)) {
-          this.#witnesses.add(later);
+      if ((await this.isOwn(later)) || this.#rolledBack.has(later)) {
+        this.#rolledBack.add(backup);
+        if (laterByAnyClock.includes(later)) {
+          this.#rollbackProofs.add(later);
         }
-        return `the revision went back from ${formatNumber(backup.revision)} to ${formatNumber(later.revision)} in a later backup`;
+        const reason = `the revision went back from ${formatNumber(backup.revision)} to ${formatNumber(later.revision)} in a later backup`;
+        return { kind: 'diverged', reason };
       }
     }
     return undefined;
   }
 
-  async #judgeKeys(backup: Backup): Promise<Ownership | undefined> {
+  async #judgeKeys(backup: Backup): Promise<Ownership | 'inconclusive'> {
     const { snapshot, keys, clusterId } = this.#saved;
-    const { conflicting = 0, shared = 0 } =
-      (await this.#destination.compareKeys?.(backup, { database: snapshot.database, keys })) ?? {};
-    if (conflicting > 0) {
-      return {
-        kind: 'diverged',
-        reason: `it contradicts ${formatCount(conflicting, 'write')} in the new backup`,
-      };
+    const counts = await this.#destination.compareKeys?.(backup, { database: snapshot.database, keys });
+    if (counts === undefined) {
+      return 'inconclusive';
     }
-    return shared > 0 && backup.clusterId === clusterId ? { kind: 'own' } : undefined;
+    if (counts.conflicting > 0) {
+      const reason = `it contradicts ${formatCount(counts.conflicting, 'write')} in the new backup`;
+      return { kind: 'diverged', reason };
+    }
+    // Under another id, equal writes may be those of a cluster that this cluster was copied from.
+    return counts.shared > 0 && backup.clusterId === clusterId ? { kind: 'own' } : 'inconclusive';
   }
 
   async #judgeSamples(backup: Backup, reading: ReadDepth): Promise<Ownership> {
     const { snapshot, clusterId, rescues, recorded } = this.#saved;
     const stored = await this.#destination.readIdentity(backup, reading);
     const isRecorded = recorded.has(basename(backup.path));
-    if (stored.failure !== undefined) {
-      return { kind: backup.clusterId === clusterId ? 'unknown' : 'unrelated', reason: stored.failure };
+    const hasSameId = backup.clusterId === clusterId;
+    if (stored.kind === 'unreadable') {
+      return { kind: hasSameId ? 'unknown' : 'unrelated', reason: stored.reason };
     }
-    if (stored.history === undefined && !isRecorded && backup.clusterId === clusterId && this.#hasTwin()) {
+    if (stored.kind === 'name-only' && !isRecorded && hasSameId && this.#hasTwin()) {
       return { kind: 'unknown', reason: 'only its id is known, and two clusters with that id save there' };
     }
-    const older = { revision: backup.revision, ...stored, clusterId: backup.clusterId };
+    const older: ClusterIdentity = {
+      revision: backup.revision,
+      ...(stored.kind === 'database' && stored.identity),
+      ...(stored.kind === 'fingerprint' && { history: stored.history }),
+      clusterId: backup.clusterId,
+    };
     const { history, ...identity } = await readSnapshotIdentity(snapshot, older);
-    const masked = history && stored.secret !== undefined ? maskHistory(history, stored.secret) : history;
-    return judgeOwnership({ older, saved: { ...identity, clusterId, history: masked }, rescues, isRecorded });
+    // A fingerprint has only hashes, so the new backup's sample is hashed in the same way.
+    const comparable =
+      history && stored.kind === 'fingerprint' ? maskHistory(history, stored.secret) : history;
+    const saved = { ...identity, clusterId, history: comparable };
+    return judgeOwnership({ older, saved, rescues, isRecorded });
   }
 
   #hasTwin(): boolean {
@@ -238,6 +263,14 @@ export class BackupOwners {
   }
 }
 
+/**
+ * Only a backup that is `own` may be removed.
+ * - `own`: it is of this cluster, and nothing shows that the cluster has lost one of its writes.
+ * - `unrelated`: it is of another cluster.
+ * - `diverged`: it has writes that this cluster has lost.
+ * - `bumped`: a restore has raised the revision after it, so this cluster may have lost its writes.
+ * - `unknown`: nothing proves whose it is.
+ */
 type Ownership =
   | { readonly kind: 'own' }
   /** `reason` is a clause about the older backup and the new backup. */
@@ -258,17 +291,25 @@ function judgeOwnership({ older, saved, rescues, isRecorded }: OwnershipEvidence
     return { kind: relation, reason };
   }
   const { isGeneric, sharesPeerUrl } = compareMembers(older, saved);
-  const overlap = older.history && saved.history && compareHistories(older.history, saved.history);
-  // A compaction may have dropped every write that the two had in common.
-  const isSameSource = isRecorded && (!isGeneric || overlap?.sharesCreation === true);
+  const sharesCreation =
+    older.history !== undefined &&
+    saved.history !== undefined &&
+    compareHistories(older.history, saved.history).sharesCreation;
+  // A compaction may have dropped every write that the two had in common, so this host's record counts as proof, too.
+  // Loopback addresses can lead to any cluster, so with them a key must also have the same creation in both.
+  const isProvenByRecord = isRecorded && (!isGeneric || sharesCreation);
   if (older.clusterId === saved.clusterId) {
-    return relation === 'same' || isSameSource ? { kind: 'own' } : { kind: 'unknown', reason };
+    return relation === 'same' || isProvenByRecord ? { kind: 'own' } : { kind: 'unknown', reason };
   }
-  if (relation !== 'ancestor' || rescuedRevision === undefined) {
+  // Only a rescue gives this cluster another id.
+  const isBeforeRescue = relation === 'ancestor' && rescuedRevision !== undefined;
+  if (!isBeforeRescue) {
     return { kind: 'unrelated', reason };
   }
-  // A staging cluster that was seeded from production's backup also continues its data.
-  return isSameSource || (sharesPeerUrl && !isGeneric && overlap?.sharesCreation === true)
-    ? { kind: 'own' }
-    : { kind: 'unknown', reason: `${reason}, but perhaps as a copy of a cluster that still exists` };
+  // A staging cluster that was seeded from production's backup also continues its data, but on other hosts.
+  const isOnSameHosts = sharesPeerUrl && !isGeneric;
+  if (isProvenByRecord || (isOnSameHosts && sharesCreation)) {
+    return { kind: 'own' };
+  }
+  return { kind: 'unknown', reason: `${reason}, but perhaps as a copy of a cluster that still exists` };
 }

@@ -6,6 +6,7 @@ import type { Backup } from '../snapshots/keep-backups.js';
 import type { Task } from '../snapshots/restore-snapshot.js';
 import type { KeyCount } from '../snapshots/retention.js';
 import type { SnapshotFile } from '../snapshots/snapshot-file.js';
+import type { Fingerprint } from './fingerprint.js';
 
 /** A snapshot that is complete, but not stored yet. */
 export interface Draft extends SnapshotLabel {
@@ -27,13 +28,14 @@ export type OnStored<T> = (stored: Stored<T>, snapshot: OpenSnapshot) => Promise
 /** `quick` may use a fingerprint in place of the backup's pages. */
 export type ReadDepth = 'quick' | 'full';
 
-/** It is empty for a backup that is gone, is damaged, or is encrypted and has no usable fingerprint. */
-export interface StoredIdentity extends ClusterIdentity {
-  /** Set if the history comes from a fingerprint, which was made with this secret. */
-  readonly secret?: string;
-  /** A clause that says why the file cannot be read. */
-  readonly failure?: string;
-}
+/** What a stored backup shows of its cluster, apart from its name. */
+export type StoredIdentity =
+  | { readonly kind: 'database'; readonly identity: ClusterIdentity }
+  | ({ readonly kind: 'fingerprint' } & Fingerprint)
+  /** The backup is gone, is damaged, or is encrypted and has no usable fingerprint. */
+  | { readonly kind: 'name-only' }
+  /** `reason` is a clause that says why the file cannot be read. */
+  | { readonly kind: 'unreadable'; readonly reason: string };
 
 export interface Stored<T> {
   readonly draft: T;

@@ -10,7 +10,7 @@ import { writeChunks } from '../files/write-chunks.js';
 import { type GuardOptions, guardPath, guardTemporary } from '../files/write-guard.js';
 import { compareKeys } from '../identity/compare-keys.js';
 import { readSnapshotIdentity } from '../identity/snapshot-identity.js';
-import { findLabel, type SnapshotLabel } from '../snapshots/age.js';
+import { findLabel, isAgeFile, type SnapshotLabel } from '../snapshots/age.js';
 import { ArchiveError } from '../snapshots/errors.js';
 import { judgeBackup } from '../snapshots/judge-backup.js';
 import { type Backup, listBackups, removeAbandonedDrafts } from '../snapshots/keep-backups.js';
@@ -29,9 +29,9 @@ import type {
 import {
   digestChunks,
   encodeDraft,
-  findEncryptedCount,
-  findEncryptedIdentity,
   openDraft,
+  parseEncryptedCount,
+  parseEncryptedIdentity,
   readChunks,
   reportBytes,
   surveyKeys,
@@ -138,17 +138,18 @@ export class DirectoryDestination implements Destination {
 
   async readIdentity({ path }: Backup): Promise<StoredIdentity> {
     try {
-      const encrypted = findEncryptedIdentity(await readBeginning(path), this.#options);
-      if (encrypted !== undefined) {
-        return encrypted;
+      const beginning = await readBeginning(path);
+      if (isAgeFile(beginning)) {
+        return parseEncryptedIdentity(beginning, this.#options);
       }
       const file = await openSnapshotFile(path);
-      return await readSnapshotIdentity(file)
-        .catch((error: unknown) => (isFileSystemError(error) ? Promise.reject(error) : {}))
-        .finally(() => file.close());
+      return await readDatabaseIdentity(file).finally(() => file.close());
     } catch (error) {
-      const isFile = (await lstat(path).catch(() => undefined))?.isFile() === true;
-      return isFile ? { failure: dropPeriod(reasonOf(error).replace(path, 'it')) } : {};
+      const stats = await lstat(path).catch(() => undefined);
+      if (stats?.isFile() !== true) {
+        return { kind: 'name-only' };
+      }
+      return { kind: 'unreadable', reason: dropPeriod(reasonOf(error).replace(path, 'it')) };
     }
   }
 
@@ -168,15 +169,15 @@ export class DirectoryDestination implements Destination {
   async countKeys({ path }: Backup): Promise<KeyCount> {
     const { signal } = this.#options;
     try {
-      const count = findEncryptedCount(await readBeginning(path));
-      if (count !== undefined) {
-        return count;
+      const beginning = await readBeginning(path);
+      if (isAgeFile(beginning)) {
+        return parseEncryptedCount(beginning);
       }
       const file = await openSnapshotFile(path);
       return await surveyKeys(file, signal).finally(() => file.close());
     } catch {
       signal.throwIfAborted();
-      return undefined;
+      return 'unreadable';
     }
   }
 
@@ -212,6 +213,18 @@ export class DirectoryDestination implements Destination {
       }
       throw new ArchiveError(`${safeText(path)} cannot be removed: ${reasonOf(error)}.`);
     }
+  }
+}
+
+/** A damaged database shows nothing. @throws the errors of the file system */
+async function readDatabaseIdentity(file: OpenSnapshot): Promise<StoredIdentity> {
+  try {
+    return { kind: 'database', identity: await readSnapshotIdentity(file) };
+  } catch (error) {
+    if (isFileSystemError(error)) {
+      throw error;
+    }
+    return { kind: 'name-only' };
   }
 }
 

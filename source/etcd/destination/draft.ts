@@ -3,13 +3,13 @@ import { hasMomentMark, momentMarkEnd } from '../../../node-core/formats/schema/
 import { sweepBuffers } from '../../base/heap-bounds.js';
 import { byteSize } from '../../base/text/quantities.js';
 import type { GuardedFile } from '../files/guarded-file.js';
-import { encryptChunks, findFingerprint, findLabel, isAgeFile } from '../snapshots/age.js';
+import { encryptChunks, findFingerprint, findLabel } from '../snapshots/age.js';
 import type { KeyCount } from '../snapshots/retention.js';
 import type { SnapshotFile } from '../snapshots/snapshot-file.js';
 import { createSnapshotFile } from '../snapshots/snapshot-file.js';
 import { surveySnapshot } from '../snapshots/survey-snapshot.js';
 import type { DestinationOptions, Draft, OpenSnapshot, StoredIdentity } from './destination.js';
-import { formatFingerprint, parseFingerprint, putsMax } from './fingerprint.js';
+import { type Fingerprint, formatFingerprint, parseFingerprint, putsMax } from './fingerprint.js';
 
 const chunkBytes = 1 << 20;
 
@@ -85,24 +85,25 @@ export const reportBytes =
   (bytes: number): void =>
     onProgress(`${step} ${byteSize(Math.min(bytes, allBytes))} of ${byteSize(allBytes)}`);
 
-/** Returns the keys that the header of an encrypted backup names. Undefined for other files. */
-export const findEncryptedCount = (beginning: Uint8Array): KeyCount =>
-  isAgeFile(beginning) ? (findLabel(beginning)?.keys ?? 'unknown') : undefined;
+/** Returns the number of keys that the header of an encrypted backup names. */
+export const parseEncryptedCount = (beginning: Uint8Array): KeyCount =>
+  findLabel(beginning)?.keys ?? 'unlabelled';
 
-/** Returns what the header of an encrypted backup shows of its cluster. Undefined for other files. */
-export const findEncryptedIdentity = (
-  beginning: Uint8Array,
-  { recipients }: DestinationOptions,
-): StoredIdentity | undefined =>
-  isAgeFile(beginning) ? (parseFingerprint(findFingerprint(beginning), recipients) ?? {}) : undefined;
+/** Returns what the header of an encrypted backup shows of its cluster. */
+export const parseEncryptedIdentity = (beginning: Uint8Array, { recipients }: DestinationOptions) =>
+  toStoredIdentity(parseFingerprint(findFingerprint(beginning), recipients));
+
+export const toStoredIdentity = (fingerprint: Fingerprint | undefined): StoredIdentity =>
+  fingerprint === undefined ? { kind: 'name-only' } : { kind: 'fingerprint', ...fingerprint };
 
 export const openDraft = (file: GuardedFile, { bytes }: Draft): OpenSnapshot =>
   createSnapshotFile('the new snapshot', file.handle, bytes);
 
-/** Returns undefined for a backup that cannot be read to its end. */
-export function surveyKeys(file: SnapshotFile, signal: AbortSignal): Promise<KeyCount> {
-  return surveySnapshot(file, signal).then(
-    ({ totalKey }) => totalKey,
-    () => void signal.throwIfAborted(),
-  );
+export async function surveyKeys(file: SnapshotFile, signal: AbortSignal): Promise<KeyCount> {
+  try {
+    return (await surveySnapshot(file, signal)).totalKey;
+  } catch {
+    signal.throwIfAborted();
+    return 'unreadable';
+  }
 }

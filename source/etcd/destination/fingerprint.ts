@@ -13,6 +13,13 @@ export const putsMax = { metadata: 24, ageHeader: 160 };
 /** The key of the hashes of a backup that is not encrypted. */
 export const noSecret = '';
 
+export interface Fingerprint {
+  /** Its keys and checksums are hashes. */
+  readonly history: HistorySample;
+  /** The key of the hashes. */
+  readonly secret: string;
+}
+
 const format = 'v1';
 
 const hash = (secret: string, text: string, bytes: number): number =>
@@ -37,8 +44,11 @@ export function maskHistory({ puts, listings, spans }: HistorySample, secret: st
 export function formatFingerprint({ history }: ClusterIdentity, secret: string, count: number): string {
   const { puts, spans, listings } = maskHistory(history ?? { puts: [], spans: [], listings: [] }, secret);
   const kept = puts.toSorted((one, other) => one.modRevision - other.modRevision);
-  const [dropped] = kept.splice(count * 0.75, Math.max(0, kept.length - count));
-  const completeUntil = (dropped?.modRevision ?? Infinity) - 1;
+  const surplus = Math.max(0, kept.length - count);
+  const [firstDropped] = kept.splice(count * 0.75, surplus);
+  // Spans and listings claim to be complete. So a span ends before the first dropped put, and no listing stays.
+  const shortenSpan = (last: number) =>
+    firstDropped === undefined ? last : Math.min(last, firstDropped.modRevision - 1);
   const tables = [
     [[hash(secret, format, 3)]],
     kept.map((put) => [
@@ -49,8 +59,8 @@ export function formatFingerprint({ history }: ClusterIdentity, secret: string, 
       put.version,
       put.validUntil,
     ]),
-    spans.map(({ first, last, compacted }) => [first, Math.min(last, completeUntil), compacted]),
-    dropped === undefined ? listings.map(({ revision }) => [revision]) : [],
+    spans.map(({ first, last, compacted }) => [first, shortenSpan(last), compacted]),
+    firstDropped === undefined ? listings.map(({ revision }) => [revision]) : [],
   ];
   const formatRow = (row: readonly number[]) => row.map((each) => each.toString(36)).join('.');
   return [format, ...tables.map((rows) => rows.map(formatRow).join('-'))].join('_');
@@ -60,7 +70,7 @@ export function formatFingerprint({ history }: ClusterIdentity, secret: string, 
 export function parseFingerprint(
   text: string | undefined,
   secrets: readonly string[],
-): { readonly history: HistorySample; readonly secret: string } | undefined {
+): Fingerprint | undefined {
   if (text === undefined || !/^v1(?:_[\da-z.-]*){4}$/u.test(text)) {
     return undefined;
   }

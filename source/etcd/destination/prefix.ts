@@ -13,7 +13,7 @@ import { readSnapshotIdentity } from '../identity/snapshot-identity.js';
 import type { Bucket, StoredObject } from '../s3/bucket.js';
 import { formatS3Url } from '../s3/location.js';
 import { S3Error } from '../s3/s3-error.js';
-import { ageBeginningBytes, fingerprintEndBytes, type SnapshotLabel } from '../snapshots/age.js';
+import { ageBeginningBytes, fingerprintEndBytes, isAgeFile, type SnapshotLabel } from '../snapshots/age.js';
 import { parseBackupName } from '../snapshots/backup-name.js';
 import { ArchiveError } from '../snapshots/errors.js';
 import { judgeBackup, judgeUnread } from '../snapshots/judge-backup.js';
@@ -32,11 +32,12 @@ import type {
 } from './destination.js';
 import {
   encodeDraft,
-  findEncryptedCount,
-  findEncryptedIdentity,
   openDraft,
+  parseEncryptedCount,
+  parseEncryptedIdentity,
   reportBytes,
   surveyKeys,
+  toStoredIdentity,
 } from './draft.js';
 import { formatFingerprint, noSecret, parseFingerprint, putsMax } from './fingerprint.js';
 import { checkObject, uploadObject } from './upload.js';
@@ -154,9 +155,10 @@ export class PrefixDestination implements Destination {
       const uploads = (await this.#bucket.listUnfinishedUploads(this.#prefix).catch(unlessDenied)) ?? [];
       for (const upload of uploads) {
         const name = upload.key.slice(this.#prefix.length);
-        // Not every server says when an upload began.
-        const startedAtMs = upload.startedAtMs || (parseBackupName(name)?.savedAtMs ?? nowMs);
-        if (upload.key.startsWith(this.#prefix) && isOwn(name) && nowMs - startedAtMs > abandonedMs) {
+        // Not every server says when an upload began. An upload of unknown age stays.
+        const startedAtMs = upload.startedAtMs || parseBackupName(name)?.savedAtMs;
+        const isAbandoned = startedAtMs !== undefined && nowMs - startedAtMs > abandonedMs;
+        if (upload.key.startsWith(this.#prefix) && isOwn(name) && isAbandoned) {
           await this.#bucket.abortUpload(upload);
         }
       }
@@ -181,42 +183,44 @@ export class PrefixDestination implements Destination {
   async readIdentity(backup: Backup, reading: ReadDepth): Promise<StoredIdentity> {
     const object = await this.#bucket.stat(this.#findKey(backup));
     if (object === undefined || object.bytes === 0) {
-      return {};
+      return { kind: 'name-only' };
     }
     const fingerprint = parseFingerprint(object.metadata[historyField], [noSecret]);
     if (fingerprint !== undefined && reading === 'quick') {
-      return fingerprint;
+      return toStoredIdentity(fingerprint);
     }
     try {
       const { read } = openObjectSource(this.#bucket, object, readLimits);
       const beginning = await read(0, fingerprintEndBytes);
+      if (isAgeFile(beginning)) {
+        return parseEncryptedIdentity(beginning, this.#options);
+      }
       const database = { size: measureDatabase(object.bytes).databaseBytes, read };
-      return findEncryptedIdentity(beginning, this.#options) ?? (await readSnapshotIdentity({ database }));
+      return { kind: 'database', identity: await readSnapshotIdentity({ database }) };
     } catch (error) {
       this.#options.signal.throwIfAborted();
       if (error instanceof S3Error && !hasNoBytes(error)) {
         throw error;
       }
-      return fingerprint ?? {};
+      return toStoredIdentity(fingerprint);
     }
   }
 
   /** A failed request is an error, and not a damaged backup: that one would be removed. */
   async countKeys(backup: Backup): Promise<KeyCount> {
     const object = await this.#bucket.stat(this.#findKey(backup));
-    return object === undefined || object.bytes === 0
-      ? undefined
-      : (parseLabel(object)?.keys ?? this.#readKeyCount(backup, object));
+    if (object === undefined || object.bytes === 0) {
+      return 'unreadable';
+    }
+    return parseLabel(object)?.keys ?? this.#readKeyCount(backup, object);
   }
 
   /** Other programs drop the metadata when they copy an object. */
   async #readKeyCount({ path }: Backup, object: StoredObject): Promise<KeyCount> {
     const [bucket, options] = [this.#bucket, this.#options];
-    const count = findEncryptedCount(
-      await buffer(bucket.read(object, 0, Math.min(ageBeginningBytes, object.bytes))),
-    );
-    if (count !== undefined) {
-      return count;
+    const beginning = await buffer(bucket.read(object, 0, Math.min(ageBeginningBytes, object.bytes)));
+    if (isAgeFile(beginning)) {
+      return parseEncryptedCount(beginning);
     }
     return withPrivateFile(`a copy of ${path}`, async (file) => {
       file.requireRoom(object.bytes);

@@ -31,23 +31,17 @@ export async function pruneBackups(
   try {
     const backups = await destination.listBackups();
     if (!backups.some(({ path }) => path === saved.path)) {
-      const problem = `the new backup is missing in the listing of ${destination.location}, so no older one was removed: on MinIO, remove an object that has the name of that directory`;
-      // With `--keep 1`, the newer backup of another master may already have taken its place.
-      const isReplaced = backups.some(
-        (each) => each.clusterId === saved.clusterId && each.savedAtMs > saved.savedAtMs,
-      );
-      return { removed: [], problems: isReplaced ? [] : [problem] };
+      return { removed: [], problems: describeUnlisted(destination, backups, saved) };
     }
     const ahead = await findAhead(backups, saved);
-    if (keep !== undefined) {
-      await saved.recordDiverged(listNames(ahead.filter(({ savedAtMs }) => savedAtMs <= saved.savedAtMs)));
+    if (keep === undefined) {
+      return { removed: [], problems: describeAhead(ahead) };
     }
-    const retention = keep && (await chooseExpired(destination, backups, saved, keep, task));
-    const { removed, problems } = await removeBackups(destination, retention?.expired ?? [], task);
-    return {
-      removed,
-      problems: [...(retention?.problems ?? []), ...problems, ...describeAhead(ahead)],
-    };
+    // The record protects these backups after the cluster has passed their revisions.
+    await saved.recordDiverged(listNames(ahead.filter(({ savedAtMs }) => savedAtMs <= saved.savedAtMs)));
+    const retention = await chooseExpired(destination, backups, saved, keep, task);
+    const { removed, problems } = await removeBackups(destination, retention.expired, task);
+    return { removed, problems: [...retention.problems, ...problems, ...describeAhead(ahead)] };
   } catch (error) {
     task.signal.throwIfAborted();
     if (!(error instanceof ExpectedError)) {
@@ -58,14 +52,33 @@ export async function pruneBackups(
   }
 }
 
+function describeUnlisted(
+  { location }: Destination,
+  backups: readonly Backup[],
+  saved: Backup,
+): readonly string[] {
+  // With `--keep 1`, the newer backup of another master may already have taken its place.
+  if (backups.some((each) => each.clusterId === saved.clusterId && each.savedAtMs > saved.savedAtMs)) {
+    return [];
+  }
+  return [
+    `the new backup is missing in the listing of ${location}, so no older one was removed: on MinIO, remove an object that has the name of that directory`,
+  ];
+}
+
 const listNames = (backups: readonly Backup[]): readonly string[] =>
   backups.map(({ path }) => basename(path));
 
 /** A save of another host that began within this time of ours may still be running. */
 const concurrentMs = 15 * 60_000;
 
-const isConcurrent = ({ path, savedAtMs }: Backup, saved: NewBackup): boolean =>
-  !saved.recorded.has(basename(path)) && Math.abs(saved.savedAtMs - savedAtMs) < concurrentMs;
+/** An upload is listed while its writer still reads it back. */
+function mayStillBeChecked({ path, savedAtMs, tag }: Backup, saved: NewBackup): boolean {
+  // The name of every upload has a tag. A file is checked before it gets its name.
+  const mayBeUpload = tag !== undefined;
+  const isOfOtherHost = !saved.recorded.has(basename(path));
+  return mayBeUpload && isOfOtherHost && Math.abs(saved.savedAtMs - savedAtMs) < concurrentMs;
+}
 
 /** Another master may have saved after us. The cluster has then reached that backup's revision by now. */
 async function findAhead(backups: readonly Backup[], saved: NewBackup): Promise<readonly Backup[]> {
@@ -75,6 +88,7 @@ async function findAhead(backups: readonly Backup[], saved: NewBackup): Promise<
     : findBackupsAhead(ahead, { ...saved, revision: await saved.readRevision() });
 }
 
+/** Of the backups that `keep` no longer covers, chooses the backups that are proven to be this cluster's and safe to remove. */
 async function chooseExpired(
   destination: Destination,
   backups: readonly Backup[],
@@ -92,20 +106,21 @@ async function chooseExpired(
     countKeys: (backup) => destination.countKeys(backup),
     isDamaged: (backup, checksHash) => owners.isDamaged(backup, checksHash),
   });
-  const expired: Backup[] = [];
+  const proven: Backup[] = [];
   const spared = [...retention.spared];
-  // An upload is listed while its writer still reads it back. A file is checked before it gets its name.
-  for (const backup of retention.expired.filter(
-    (each) => each.tag === undefined || !isConcurrent(each, saved),
-  )) {
+  for (const backup of retention.expired.filter((each) => !mayStillBeChecked(each, saved))) {
     task.signal.throwIfAborted();
-    ((await owners.isProven(backup)) ? expired : spared).push(backup);
+    if (await owners.isProven(backup)) {
+      proven.push(backup);
+    } else {
+      spared.push(backup);
+    }
   }
   await saved.recordDiverged(listNames(owners.listDiverged()));
-  // A backup that another master has removed meanwhile could not be read.
+  // A backup that another master has removed meanwhile could not be read, and needs no message.
   const left = new Set((spared.length === 0 ? [] : await destination.listBackups()).map(({ path }) => path));
   return {
-    expired: expired.filter((each) => !owners.isWitness(each)),
+    expired: proven.filter((each) => !owners.provesRollback(each)),
     problems: [
       ...retention.problems,
       ...(await owners.describeSpared(spared.filter(({ path }) => left.has(path)))),
@@ -129,7 +144,9 @@ export async function removeBackups(
     task.signal.throwIfAborted();
     task.onProgress(`removing ${formatNumber(index + 1)} of ${formatCount(backups.length, 'older backup')}`);
     try {
-      removed.unshift(...((await destination.remove(backup)) ? [backup] : []));
+      if (await destination.remove(backup)) {
+        removed.unshift(backup);
+      }
     } catch (error) {
       if (!(error instanceof ExpectedError)) {
         throw error;

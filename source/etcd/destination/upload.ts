@@ -52,12 +52,14 @@ export async function checkObject(
     if (object === undefined) {
       throw new ArchiveError(`${url} is missing after its upload, so nothing was saved: check the store.`);
     }
-    const isOurs = (stored: StoredObject | undefined) => (stored?.metadata[idField] ?? id) === id;
-    if (isOurs(object) && (await digestChunks(bucket.read(object), onProgress)).sha256 === sha256) {
+    // An object without an id counts as ours, because a store may drop the metadata.
+    const isOfOtherSave = (stored: StoredObject | undefined): boolean =>
+      stored?.metadata[idField] !== undefined && stored.metadata[idField] !== id;
+    if (!isOfOtherSave(object) && (await digestChunks(bucket.read(object), onProgress)).sha256 === sha256) {
       return undefined;
     }
     // The other save may also have come between the two requests.
-    if (!isOurs(object) || !isOurs(await bucket.stat(key))) {
+    if (isOfOtherSave(object) || isOfOtherSave(await bucket.stat(key))) {
       return `${url} was not checked, because another save has replaced it: give each host its own name, or use --dir`;
     }
   } catch (error) {

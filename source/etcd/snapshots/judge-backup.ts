@@ -75,7 +75,10 @@ export async function judgeBackup(source: BackupSource, isThorough: boolean): Pr
 
 /** Judges an object whose bytes are not read. */
 export function judgeUnread(name: string, size: number): Flaw | undefined {
-  return size === 0 ? noSnapshot(size) : isPlainName(name) ? judgeSize(size) : judgeName(name);
+  if (size === 0) {
+    return noSnapshot(size);
+  }
+  return isPlainName(name) ? judgeSize(size) : judgeName(name);
 }
 
 const judgeSize = (size: number): Flaw | undefined =>

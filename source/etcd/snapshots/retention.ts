@@ -11,8 +11,8 @@ import type { Backup } from './keep-backups.js';
 export type Keep =
   { readonly kind: 'count'; readonly count: number } | { readonly kind: 'age'; readonly ageMs: number };
 
-/** `unknown` for an encrypted backup without a label, and undefined for a damaged backup. */
-export type KeyCount = number | 'unknown' | undefined;
+/** `unlabelled`: it is encrypted, and its header has no count. `unreadable`: it is damaged or gone. */
+export type KeyCount = number | 'unlabelled' | 'unreadable';
 
 export interface Retention {
   readonly expired: readonly Backup[];
@@ -70,18 +70,18 @@ export async function planRetention(
     newest: keep.kind === 'count' ? keep.count : newestKept,
     keepsByAge: ({ savedAtMs }) => keep.kind === 'age' && saved.savedAtMs - savedAtMs <= keep.ageMs,
   };
-  const unread = { isOwn: async () => true, isDamaged: async () => false };
-  const byName = await findExpired(candidates, saved, policy, unread);
+  // A first pass reads no backup. If it finds nothing to remove, the second pass need not check any hash.
+  const assumeOwnAndIntact = { isOwn: async () => true, isDamaged: async () => false };
+  const byName = await findExpired(candidates, saved, policy, assumeOwnAndIntact);
   const { older, expired, damaged } = await findExpired(candidates, saved, policy, {
     isOwn: reader.isOwn,
     isDamaged: (backup, checksHash) => reader.isDamaged(backup, checksHash && byName.expired.length > 0),
   });
-  const countKeys = async (backup: Backup) => ((await reader.isOwn(backup)) ? reader.countKeys(backup) : 0);
   const holds = [
     holdDamaged(damaged),
     findFutureBackups(sorted, saved),
     keep.kind === 'age' ? findTimeJump(older, expired, saved, keep.ageMs) : undefined,
-    ...(await findLostKeys(older, expired, saved.keys, countKeys)),
+    ...(await findLostKeys(older, expired, saved.keys, reader)),
   ].filter((hold) => hold !== undefined);
   const held = new Set(holds.flatMap((hold) => hold.backups));
   return {
@@ -92,6 +92,7 @@ export async function planRetention(
 }
 
 /**
+ * Keeps the newest intact backups of this cluster, and the backups that are young enough. Its other backups expire.
  * @param candidates the newest first
  * @returns in `older` all except the backups that were found to be of other clusters
  */
@@ -105,21 +106,30 @@ async function findExpired(
   // Backups of one second count as one, such as a backup and its encrypted copy, or the backups of two masters.
   const keptTimes = new Set([saved.savedAtMs]);
   for (const [index, backup] of candidates.entries()) {
-    const isSurplus = keptTimes.size >= newest && !keptTimes.has(backup.savedAtMs);
-    const isKeptByAge = isSurplus && keepsByAge(backup);
-    const isOurs = isKeptByAge || (await isOwn(backup));
-    if (isOurs) {
+    const isAmongNewest = keptTimes.size < newest || keptTimes.has(backup.savedAtMs);
+    if (!isAmongNewest && keepsByAge(backup)) {
+      // It stays whoever owns it, so its owner is not read.
       older.push(backup);
+      if (index < youngCheckedMax && (await isDamaged(backup, false))) {
+        damaged.push(backup);
+      }
+      continue;
     }
+    if (!(await isOwn(backup))) {
+      // It stays, and is not counted. It may be a truncated backup that no longer shows whose it is.
+      if (await isDamaged(backup, false)) {
+        damaged.push(backup);
+      }
+      continue;
+    }
+    older.push(backup);
     // Hashing every kept backup at every run would load the disk, which is often etcd's.
-    const checksHash = isOurs && !isSurplus && keptTimes.size < newestKept;
-    // A truncated backup may not show whose it is, so the check does not depend on that.
-    const isChecked = !isKeptByAge || index < youngCheckedMax;
-    if (isOurs && isSurplus && !isKeptByAge) {
+    const checksHash = keptTimes.size < newestKept;
+    if (!isAmongNewest) {
       expired.push(backup);
-    } else if (isChecked && (await isDamaged(backup, checksHash))) {
+    } else if (await isDamaged(backup, checksHash)) {
       damaged.push(backup);
-    } else if (isOurs && !isSurplus) {
+    } else {
       keptTimes.add(backup.savedAtMs);
     }
   }
@@ -137,22 +147,24 @@ function holdDamaged(backups: readonly Backup[]): Hold | undefined {
 }
 
 /** The clock is behind, or was ahead. Only revisions show which backups were saved after the future-dated backups. */
-function findFutureBackups(own: readonly Backup[], saved: Backup): Hold | undefined {
-  const future = own.filter(({ savedAtMs }) => isFutureDated(savedAtMs, saved.savedAtMs));
+function findFutureBackups(backups: readonly Backup[], saved: Backup): Hold | undefined {
+  const future = backups.filter(({ savedAtMs }) => isFutureDated(savedAtMs, saved.savedAtMs));
   const [first] = future;
-  const revision = future.reduce((most, each) => Math.max(most, each.revision), 0);
-  return (
-    first && {
-      backups: own.filter((each) => each.revision <= revision),
-      problem: `${first.path} is dated ${formatAge(first.savedAtMs - saved.savedAtMs)} in the future, so no backup from before it is removed: correct the clock, or move the backups with wrong dates to another directory`,
-    }
-  );
+  if (first === undefined) {
+    return undefined;
+  }
+  const lastRevision = future.reduce((most, each) => Math.max(most, each.revision), first.revision);
+  return {
+    backups: backups.filter(({ revision }) => revision <= lastRevision),
+    problem: `${first.path} is dated ${formatAge(first.savedAtMs - saved.savedAtMs)} in the future, so no backup from before it is removed: correct the clock, or move the backups with wrong dates to another directory`,
+  };
 }
 
 /**
  * A pause that is longer than the age to keep, and far longer than usual, may be a clock that jumped ahead.
  * The hold ends once the backups after the pause span that age, because the earlier backups are then too old
  * by either clock.
+ * @param older the newest first
  */
 function findTimeJump(
   older: readonly Backup[],
@@ -160,36 +172,45 @@ function findTimeJump(
   saved: Backup,
   ageMs: number,
 ): Hold | undefined {
-  const gaps = older.map(({ savedAtMs }, index) => (older[index - 1] ?? saved).savedAtMs - savedAtMs);
-  const usualMs = gaps.toSorted((a, b) => a - b)[Math.floor((gaps.length - 1) / 2)] ?? 0;
-  const at = gaps.findIndex((gapMs) => gapMs > Math.max(ageMs, 10 * usualMs, dayMs));
-  const last = older[at];
-  const isRecent = saved.savedAtMs - (older[at - 1] ?? saved).savedAtMs <= ageMs;
-  return last === undefined || !isRecent || expired.length === 0
-    ? undefined
-    : {
-        backups: older.slice(at),
-        problem: `no backup is dated in the ${formatAge(gaps[at] ?? 0)} after ${last.path}, so the clock may be wrong: check it. The backups from before stay until newer ones span ${formatAge(ageMs)}, or until you move them to another directory`,
-      };
+  const pauses = older.map((backup, index) => {
+    const next = older[index - 1] ?? saved;
+    return { after: backup, endMs: next.savedAtMs, lengthMs: next.savedAtMs - backup.savedAtMs };
+  });
+  const median = pauses.toSorted((a, b) => a.lengthMs - b.lengthMs)[Math.floor((pauses.length - 1) / 2)];
+  if (median === undefined || expired.length === 0) {
+    return undefined;
+  }
+  const jump = pauses.find(({ lengthMs }) => lengthMs > Math.max(ageMs, 10 * median.lengthMs, dayMs));
+  if (jump === undefined || saved.savedAtMs - jump.endMs > ageMs) {
+    return undefined;
+  }
+  return {
+    backups: older.slice(older.indexOf(jump.after)),
+    problem: `no backup is dated in the ${formatAge(jump.lengthMs)} after ${jump.after.path}, so the clock may be wrong: check it. The backups from before stay until newer ones span ${formatAge(ageMs)}, or until you move them to another directory`,
+  };
 }
 
 /**
- * Looks for a backup with more than twice the keys. Each backup is read before it is removed. The previous
- * backup shows a loss at once, and the oldest backup at the runs that follow.
+ * Holds back a backup with more than twice the keys of the new backup, and all backups before it. Each backup is read
+ * before it is removed. The previous backup shows a loss at once, and the oldest backup at the runs that follow.
+ * @param older the newest first
  */
 async function findLostKeys(
   older: readonly Backup[],
   expired: readonly Backup[],
   keys: number,
-  countKeys: (backup: Backup) => Promise<KeyCount>,
+  reader: BackupReader,
 ): Promise<readonly (Hold | undefined)[]> {
   const uncounted = new Set<Backup>();
   let loss: Hold | undefined;
   for (const backup of new Set([...older.slice(0, 1), ...expired, ...older.slice(-1)])) {
-    const count = (await countKeys(backup)) ?? 0;
-    if (count === 'unknown') {
+    if (!(await reader.isOwn(backup))) {
+      continue;
+    }
+    const count = await reader.countKeys(backup);
+    if (count === 'unlabelled') {
       uncounted.add(backup);
-    } else if (count > 2 * keys) {
+    } else if (count !== 'unreadable' && count > 2 * keys) {
       loss = {
         backups: older.slice(older.indexOf(backup)),
         problem: `the new backup has ${formatCount(keys, 'key')}, and ${backup.path} has ${formatCount(count, 'key')}, so no backup from before the loss is removed: if it was intended, move those to another directory`,

@@ -25,7 +25,8 @@ class Directory {
       const saved = { clusterId, revision, keys, savedAtMs: day * dayMs, path: `${day}` };
       this.files.push(saved);
       if (keep !== undefined) {
-        const countKeys = async (backup: Backup) => this.files.find((each) => each === backup)?.keys;
+        const countKeys = async (backup: Backup) =>
+          this.files.find((each) => each === backup)?.keys ?? 'unreadable';
         const { expired, problems } = await planRetention(this.files, saved, keep, {
           countKeys,
           isDamaged: async () => false,
@@ -130,7 +131,7 @@ test('copies that another program has encrypted stay, and take the place of no b
     {
       isDamaged: async () => false,
       isOwn: async () => true,
-      countKeys: async ({ path }) => (path.endsWith('.age') ? 'unknown' : 600),
+      countKeys: async ({ path }) => (path.endsWith('.age') ? 'unlabelled' : 600),
     },
   );
   assert.deepEqual(
