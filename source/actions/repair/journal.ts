@@ -58,6 +58,8 @@ export interface Journal {
   readonly owner?: string | undefined;
   /** Set once the repair has reached a sequel: the number of steps that it has done for other members. */
   readonly earlierSteps?: number;
+  /** Set once the repair has reached a sequel: its first member, whose steps may have built the cluster to join. */
+  readonly first?: Pick<Remedy, 'member' | 'steps'>;
   /** The index of the first step that is not known to be done. */
   readonly step: number;
   readonly hasFailed: boolean;
@@ -99,6 +101,7 @@ export function beginSequel(journal: Journal): Journal | undefined {
       ...journal,
       remedy: { ...remedy, member: next.member, steps: next.steps, sequels, edits: [] },
       earlierSteps: earlierSteps + remedy.steps.length,
+      first: journal.first ?? { member: remedy.member, steps: remedy.steps },
       step: 0,
       kept: [],
       keptData: undefined,

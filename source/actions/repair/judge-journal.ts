@@ -206,8 +206,7 @@ async function explainOtherState(
   if (backup !== undefined && !isS3Url(backup) && (await dropIfUnread(() => host.exists(backup))) === false) {
     return `${safeText(backup)} is gone`;
   }
-  const built = hasReplacedData(journal, remaining) ? remedy.steps.find(createsCluster)?.doneIf : undefined;
-  if (built !== undefined && (await checkCondition(built, context)) === false) {
+  if (await isBuiltDataGone(journal, remaining, context)) {
     return 'the data that it has built is no longer in place';
   }
   if (
@@ -220,6 +219,24 @@ async function explainOtherState(
   }
   const edited = await findLaterEdit(journal, remaining, host);
   return edited && `${safeText(edited)} was changed since`;
+}
+
+/** The other local members give up their data for the new cluster, and would join any cluster that has taken its place. */
+async function isBuiltDataGone(
+  journal: Journal,
+  remaining: readonly RemedyStep[],
+  context: RemedyContext,
+): Promise<boolean> {
+  const { member, steps } = journal.first ?? journal.remedy;
+  const built = steps.find(createsCluster)?.doneIf;
+  const isBuilt = journal.first !== undefined || hasReplacedData(journal, remaining);
+  if (built === undefined || !isBuilt) {
+    return false;
+  }
+  if (member !== undefined && findViewByKey(context.etcd, member) === undefined) {
+    return true;
+  }
+  return (await onMember(member, () => checkCondition(built, context))) === false;
 }
 
 /** A program that crashes again and again has another finding in each phase, but its link stays broken. */

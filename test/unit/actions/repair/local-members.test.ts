@@ -20,6 +20,7 @@ import { machineHostFiles } from '../../../../source/host/host-files.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { needsRepairAdvice } from '../../../../source/triage/result/repair-advice.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
+import { describeDocker } from '../../../support/hosts/instances.js';
 import { causeOf, choosing, diagnosisOf, journalOf } from '../../../support/repair/diagnoses.js';
 import { hostOf, notRead, probedAtMs } from '../../../support/triage/cluster-evidence.js';
 import { diagnoseEvidence } from '../../../support/triage/diagnosis.js';
@@ -246,6 +247,30 @@ test('an interrupted restore joins the other members without its flag, unless th
   await tree.write({ '/volumes/m3/member/snap/db': 'written' });
   assert.equal(await judge(composeHost({}, empty, stopped)), 'stale');
   assert.equal(await judge(composeHost({}, empty, stopped), choices), 'continues');
+});
+
+test('an interrupted restore joins no further member once the restored data is gone', async (t) => {
+  const { tree, ...given } = await createState(t);
+  const choices = { backup: '/b.db' };
+  const remedy = await plan(composeHost(stopped, stopped, stopped), choices);
+  const second = beginSequel(journalOf([], { remedy, ...choosing(choices), updatedAtMs: probedAtMs }));
+  const third = beginSequel(second ?? assert.fail());
+  const empty = { ...wiped, ...stopped };
+  const judge = async (evidence: ClusterEvidence) => {
+    const context = { ...diagnose(evidence), ...given, host: machineHostFiles(tree.root) };
+    const judgements = [second, third].map((each) =>
+      judgeJournal(each ?? assert.fail(), context, probedAtMs),
+    );
+    return (await Promise.all(judgements)).map(({ kind }) => kind);
+  };
+  assert.deepEqual(await judge(composeHost({}, empty, empty)), ['continues', 'continues']);
+  assert.ok(!(await judge(composeHost({ state: 'removed' }, empty, empty))).includes('continues'));
+  const withEmptyVolume = { MountPoints: { '/data': { Source: '/volumes/m1' } } };
+  await tree.write({
+    ...describeDocker('app-m1-1', ['--data-dir=/data'], withEmptyVolume),
+    '/volumes/m1/.keep': '',
+  });
+  assert.deepEqual(await judge(composeHost({ revision: 1 }, empty, empty)), ['stale', 'stale']);
 });
 
 test('a container gets the steps of its unit, and none if a stop would delete it', () => {
