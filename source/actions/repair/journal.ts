@@ -15,7 +15,7 @@ import { noteFailedRead, tryRead } from '../../host/failed-reads.js';
 import { onOtherHost, type TypedCommand } from '../../messages/typed-command.js';
 import type { Finding } from '../../triage/result/finding.js';
 import type { KeptData } from '../plans/plan.js';
-import { listSequelSteps, needsKey } from './local-members.js';
+import { listSequelSteps } from './local-members.js';
 import type { Choices, Remedy, RemedyContext } from './remedy.js';
 
 /** Programs of this host that a repair stops. */
@@ -88,8 +88,9 @@ export const findJournal = (environment: Environment, { owner }: Pick<Journal, '
  */
 export function listJournalPaths(environment: Environment, members: readonly HostEtcd[]): readonly string[] {
   const isOfFiles = findChosenKey() === undefined && !distributionOf(members[0]?.installation).isContainer;
-  const owners = [...(isOfFiles ? [undefined] : []), ...(needsKey(members) ? members.map(keyOf) : [])];
-  return owners.map((owner) => findJournal(environment, { owner }));
+  // A member that is alone now may have had local peers when its repair began.
+  const ofMembers = members.map((member) => findJournal(environment, { owner: keyOf(member) }));
+  return isOfFiles ? [findJournal(environment), ...ofMembers] : ofMembers;
 }
 
 /** Returns the journal for the next local member. Undefined if the repair has no further member. */

@@ -22,7 +22,7 @@ export const onMember = <T>(key: string | undefined, work: () => T): T =>
   key === undefined ? work() : onLocalMember(key, work);
 
 /** False if `findMember` finds this member by itself, as the only one that this host's files describe. */
-export const needsKey = (members: readonly HostEtcd[]): boolean =>
+const needsKey = (members: readonly HostEtcd[]): boolean =>
   findChosenKey() !== undefined ||
   members.length > 1 ||
   distributionOf(members[0]?.installation).isContainer === true;

@@ -231,6 +231,13 @@ test('a journal belongs to the cluster of its member', async (t) => {
   assert.equal((await readJournal(environment, [hostOf().etcd ?? assert.fail()]))?.directory, '/of-unit');
 });
 
+test('a journal is still found after the local peers of its member are gone', async (t) => {
+  const { environment } = await createState(t);
+  const etcd = hostOf().etcd ?? assert.fail();
+  await writeJournal(environment, journalOf([], { directory: '/of-three', owner: keyOf(etcd) }));
+  assert.equal((await readJournal(environment, [etcd]))?.directory, '/of-three');
+});
+
 test('an interrupted restore joins the other members without its flag, unless they have run since', async (t) => {
   const { tree, ...given } = await createState(t);
   const choices = { backup: '/b.db' };
