@@ -199,7 +199,7 @@ module.exports = {
           '^node-core/(raft|formats/schema)/',
         ],
       },
-      { dependencyTypes: ['core'] },
+      { dependencyTypes: ['core'], pathNot: '^path$' },
     ),
     forbid(
       'domains of the inspector do not import each other',

@@ -1,5 +1,6 @@
+import { basename } from 'node:path';
 import { type HostPath, mapDirectories } from './host-path.js';
-import { baseName, type Variables } from './shell-words.js';
+import type { Variables } from './shell-words.js';
 
 /** The options of a `docker run` that decide what the program in the container sees. */
 export interface ContainerRun {
@@ -13,7 +14,7 @@ export interface ContainerRun {
 }
 
 export function isContainerRun(command: readonly string[]): boolean {
-  return /^(docker|podman|nerdctl)$/u.test(baseName(command[0] ?? ''));
+  return /^(docker|podman|nerdctl)$/u.test(basename(command[0] ?? ''));
 }
 
 /** Parses the options of a `docker run`, wherever they stand in the command. */
@@ -48,5 +49,5 @@ export function parseContainerRun(command: readonly string[]): ContainerRun {
  * default.
  */
 export function isImageOf(program: string, image: string): boolean {
-  return baseName(image.replace(/@.*$/u, '')).replace(/:.*$/u, '') === program;
+  return basename(image.replace(/@.*$/u, '')).replace(/:.*$/u, '') === program;
 }

@@ -1,9 +1,8 @@
 import { lstat } from 'node:fs/promises';
-import { posix } from 'node:path';
+import { basename, dirname, posix } from 'node:path';
 import { errorCode } from '../../node-core/shared/disk-error.js';
 import { noteFailedRead } from './failed-reads.js';
 import type { HostFiles } from './host-files.js';
-import { directoryOf } from './shell-words.js';
 import { loadYamlFile } from './yaml/yaml-file.js';
 import type { YamlValue } from './yaml/yaml-value.js';
 
@@ -78,9 +77,9 @@ export class HostReader {
     if (path === '/' || (await this.files.exists(path))) {
       return false;
     }
-    const directory = directoryOf(path);
+    const directory = dirname(path);
     try {
-      return !(await this.files.list(directory)).includes(path.slice(directory.length).replace(/^\//u, ''));
+      return !(await this.files.list(directory)).includes(basename(path));
     } catch (error) {
       return this.#explain(directory, error).kind === 'missing';
     }

@@ -1,6 +1,7 @@
+import { basename } from 'node:path';
 import { isContainerRun, isImageOf } from './container-run.js';
 import type { Launch } from './launch.js';
-import { baseName, splitCommands, type Variables } from './shell-words.js';
+import { splitCommands, type Variables } from './shell-words.js';
 
 /** The arguments with which a command runs a program, and its variables as far as they are known. */
 type ProgramCall = Pick<Launch, 'args' | 'variables'>;
@@ -43,7 +44,7 @@ export function isLiteralCommand(command: readonly string[]): boolean {
 
 /** The script of `sh -c SCRIPT`. */
 function findScript(command: readonly string[]): string | undefined {
-  const shell = command.findIndex((argument) => /^(ba|da|a)?sh$/u.test(baseName(argument)));
+  const shell = command.findIndex((argument) => /^(ba|da|a)?sh$/u.test(basename(argument)));
   const flag = command.findIndex((argument, index) => index > shell && /^-[a-z]*c$/u.test(argument));
   return shell < 0 || flag < 0 ? undefined : command[flag + 1];
 }
@@ -91,20 +92,24 @@ function parseAssignments(argv: readonly string[]): readonly (readonly [string, 
   return assignments;
 }
 
+/** A directory such as `/var/lib/etcd/` has the program's name too. */
+export const isPathOf = (program: string, argument: string): boolean =>
+  basename(argument) === program && !argument.endsWith('/');
+
 /** The index of the program after its wrappers and their flags; -1 when the command runs another program. */
 function findProgram(program: string, command: readonly string[]): number {
   // Flatcar Linux runs etcd in a container, by an `etcd-wrapper` that takes etcd's flags.
   const names = [program, `${program}-wrapper`];
   for (const [index, argument] of command.entries()) {
-    if (names.includes(baseName(argument))) {
+    if (names.some((name) => isPathOf(name, argument))) {
       return index;
     }
     const before = command[index - 1] ?? '';
     const isOfWrapper =
-      wrappers.has(baseName(argument)) ||
+      wrappers.has(basename(argument)) ||
       (index > 0 && /^(-|[\d.]+[smhd]?$|\w+=)/u.test(argument)) ||
       /^-\w$|^--\w[\w-]*$/u.test(before) ||
-      /^(su-exec|gosu|chroot)$/u.test(baseName(before));
+      /^(su-exec|gosu|chroot)$/u.test(basename(before));
     if (!isOfWrapper) {
       return -1;
     }
@@ -122,6 +127,6 @@ function findProgramInContainer(program: string, command: readonly string[]): nu
       (argument, index) =>
         isWanted(argument) && !argument.startsWith('-') && !/^-[^=]*$/u.test(command[index - 1] ?? ''),
     );
-  const start = find((argument) => baseName(argument) === program);
+  const start = find((argument) => isPathOf(program, argument));
   return start < 0 ? find((argument) => isImageOf(program, argument)) : start;
 }

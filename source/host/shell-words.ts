@@ -98,12 +98,6 @@ function expandPiece({ escaped, single, double, plain }: Groups, variables: Vari
 const appendText = (one: string | undefined, other: string | undefined): string | undefined =>
   one === undefined || other === undefined ? (one ?? other) : one + other;
 
-/** `/usr/bin/etcd` → `etcd` */
-export const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
-
-/** `/etc/etcd/server.crt` → `/etc/etcd` */
-export const directoryOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/'))) || '/';
-
 export const parseVariables = (entries: readonly string[]): Variables =>
   new Map(
     entries.flatMap((entry) => {

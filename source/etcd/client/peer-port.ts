@@ -4,6 +4,7 @@
  */
 
 import { isIP } from 'node:net';
+import { dirname } from 'node:path';
 import { decodeMemberJson } from '../../../node-core/formats/membership/member-json.js';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { connectVerified, type VerifiedOptions } from '../../../node-core/shared/trust/handshake.js';
@@ -14,7 +15,6 @@ import { sendGet } from '../../host/network/http-get.js';
 import { hasAddress } from '../../host/network/local-address.js';
 import { findProbeRoute, type SocketTarget } from '../../host/network/local-routes.js';
 import { scaleTimeout } from '../../host/probe-budget.js';
-import { directoryOf } from '../../host/shell-words.js';
 import { type HostAndPort, parseEndpointUrl } from '../connect/endpoint.js';
 import type { HostEtcd } from '../distributions/installation.js';
 import type { KnownMember } from '../distributions/known-members.js';
@@ -47,7 +47,7 @@ export interface PeerTls {
 export async function readPeerTls(host: HostFiles, etcd: HostEtcd | undefined): Promise<PeerTls> {
   const findPath = (flag: string) => etcd?.settings?.get(`peer-${flag}-file`);
   // Peers reject a certificate whose SANs lack the caller's address. This client certificate of kubeadm has no SANs.
-  const healthcheckClient = `${directoryOf(findPath('cert') ?? '')}/healthcheck-client`;
+  const healthcheckClient = `${dirname(findPath('cert') || '/')}/healthcheck-client`;
   const pair =
     (await hasMovedMaster(etcd)) && (await host.exists(`${healthcheckClient}.key`))
       ? [`${healthcheckClient}.crt`, `${healthcheckClient}.key`]

@@ -1,8 +1,8 @@
 /** Reads the old data that `rescue` and `rejoin` keep in the data directory. */
 
+import { basename } from 'node:path';
 import { type HostFiles, listNames } from '../../host/host-files.js';
 import type { StoredCluster } from '../../host/member-data/stored-cluster.js';
-import { baseName } from '../../host/shell-words.js';
 import type { HostEtcd } from '../distributions/installation.js';
 
 export interface KeptData {
@@ -15,7 +15,7 @@ export interface KeptData {
 
 const keptName = /^before-(rescue|rejoin)-(\d{4})(\d\d)(\d\dT\d\d)(\d\d)(\d\dZ)$/u;
 
-export const isKeptData = (path: string): boolean => keptName.test(baseName(path));
+export const isKeptData = (path: string): boolean => keptName.test(basename(path));
 
 /** Returns the oldest first. */
 export async function listKeptData(

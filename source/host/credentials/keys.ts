@@ -1,6 +1,6 @@
 import { createPrivateKey, createPublicKey, type KeyObject, type X509Certificate } from 'node:crypto';
+import { dirname } from 'node:path';
 import { type HostFiles, readText } from '../host-files.js';
-import { directoryOf } from '../shell-words.js';
 import { readCertificates } from './certificates.js';
 import { findKeyPath } from './kubeadm.js';
 
@@ -30,7 +30,7 @@ export async function findMatchingKey(
   certificate: X509Certificate,
   paths: readonly string[],
 ): Promise<string | undefined> {
-  for (const directory of new Set(paths.map(directoryOf))) {
+  for (const directory of new Set(paths.map((path) => dirname(path)))) {
     const names = await host.list(directory).catch(() => []);
     for (const name of names.filter((each) => /key|pem/iu.test(each)).slice(0, keyFilesMax)) {
       if (hasKey(certificate, await readText(host, `${directory}/${name}`))) {

@@ -1,5 +1,5 @@
+import { basename, dirname } from 'node:path';
 import type { HostFiles } from '../host-files.js';
-import { baseName, directoryOf } from '../shell-words.js';
 import { listScheduledJobs, type ScheduledJob } from './scheduled-jobs.js';
 import { createJobReader, type ScriptCommand, unknownText } from './script-commands.js';
 
@@ -57,7 +57,7 @@ async function listInAllBranches(host: HostFiles, job: ScheduledJob): Promise<re
   ];
 }
 
-const programOf = ({ words }: ScriptCommand): string => baseName(words[0] ?? '');
+const programOf = ({ words }: ScriptCommand): string => basename(words[0] ?? '');
 
 function listDirectories(commands: readonly ScriptCommand[]): readonly JobDirectory[] {
   const mayRunOnLeaderOnly = commands.some(({ words }) => words.some((word) => /leader/iu.test(word)));
@@ -79,7 +79,11 @@ function listDirectories(commands: readonly ScriptCommand[]): readonly JobDirect
   });
 }
 
-const findKnownDirectory = (file: string): string => directoryOf(file.split(unknownText)[0] ?? '');
+/** The deepest directory whose path has no unknown part. */
+function findKnownDirectory(file: string): string {
+  const [known = ''] = file.split(unknownText);
+  return known === '' ? '/' : dirname(known + unknownText);
+}
 
 /** A listing of backups goes down one directory, where it takes only files with a usual name. */
 const isListed = (file: string): boolean =>
@@ -113,13 +117,11 @@ function mapVolume(file: string, words: readonly string[]): string {
 
 /** True for the file, its compressed copy, and its directory. */
 const concerns = (path: string, file: string): boolean =>
-  path.startsWith(file) ||
-  path === directoryOf(file) ||
-  path.startsWith(`${directoryOf(file)}/${unknownText}`);
+  path.startsWith(file) || path === dirname(file) || path.startsWith(`${dirname(file)}/${unknownText}`);
 
 const mayRemove = ({ words, locate }: ScriptCommand, file: string): boolean =>
   !words.some((word) => /^-[cm](?:time|min)$/u.test(word)) &&
-  words.some((word) => /^(?:rm|mv|move|shred|unlink|--remove-.*)$/u.test(baseName(word))) &&
+  words.some((word) => /^(?:rm|mv|move|shred|unlink|--remove-.*)$/u.test(basename(word))) &&
   words.some((word) => concerns(locate(word), file));
 
 /** Returns the directory into which the command copies or moves the file. */
@@ -130,5 +132,9 @@ function listCopies(command: ScriptCommand, file: string): readonly string[] {
     /^(?:cp|mv|rsync|install)$/u.test(programOf(command)) &&
     !target.includes(':') &&
     words.slice(1, -1).some((word) => concerns(locate(word), file));
-  return isCopy ? [findKnownDirectory(locate(target) + (baseName(target).includes('.') ? '' : '/'))] : [];
+  if (!isCopy) {
+    return [];
+  }
+  const isFile = !target.endsWith('/') && basename(target).includes('.');
+  return [findKnownDirectory(isFile ? locate(target) : `${locate(target)}/`)];
 }

@@ -1,8 +1,8 @@
 /** Lists the commands of a job by reading its scripts. Nothing is run, so each branch and function counts once. */
 
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { type HostFiles, readText } from '../host-files.js';
-import { baseName, splitCommands } from '../shell-words.js';
+import { splitCommands } from '../shell-words.js';
 import { backupWords, type ScheduledJob } from './scheduled-jobs.js';
 
 /** Stands for text that only a run would show, such as the output of `date`. No path has this character. */
@@ -83,8 +83,8 @@ function skipPrefix(words: readonly string[], assign: Assign): readonly string[]
     const isOption = word.startsWith('-') || /^-(?:[ugt] |[ncwk] \d)/u.test(`${words[at - 1]} ${word}`);
     if (name !== undefined) {
       assign(name, value);
-    } else if (wrappers.has(baseName(word))) {
-      operands = wrappers.get(baseName(word));
+    } else if (wrappers.has(basename(word))) {
+      operands = wrappers.get(basename(word));
     } else if (!keyword.test(word) && !(isOption && operands !== undefined)) {
       if (!operands) {
         return words[at - 1] === '-c' ? ['sh', '-c', word] : words.slice(at);
@@ -153,14 +153,14 @@ class ScriptReader {
 
   async #follow({ words, locate }: ScriptCommand, variables: ScriptVariables, assign: Assign): Promise<void> {
     const [program = '', ...args] = words;
-    const isShell = shell.test(baseName(program));
+    const isShell = shell.test(basename(program));
     const inline = args.findIndex((word) => /^-[a-z]*c$/u.test(word));
     if (program === 'cd') {
       assign('PWD', locate(args[0] ?? '~'));
       this.#hasChangedDirectory = true;
     } else if (program === '.' || program === 'source') {
       await this.read(await this.#readFile(locate(args[0] ?? '')), variables);
-    } else if (inline >= 0 && (isShell || baseName(program) === 'su')) {
+    } else if (inline >= 0 && (isShell || basename(program) === 'su')) {
       await this.read(args[inline + 1] ?? '', new ScriptVariables(variables));
     } else {
       const [name = '', ...operands] = isShell ? args.filter((word) => !word.startsWith('-')) : words;

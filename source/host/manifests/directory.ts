@@ -1,5 +1,6 @@
 /** The directory from which the kubelet runs static pods. */
 
+import { basename } from 'node:path';
 import { type HostFiles, listNames } from '../host-files.js';
 import { type Manifest, readManifest } from './manifest.js';
 
@@ -10,7 +11,7 @@ export const manifestDirectory = '/etc/kubernetes/manifests';
 export const parking = { directory: '/etc/kubernetes', suffix: '.stopped' } as const;
 
 export const findParkingPath = (manifest: string): string =>
-  `${parking.directory}/${manifest.slice(manifest.lastIndexOf('/') + 1)}${parking.suffix}`;
+  `${parking.directory}/${basename(manifest)}${parking.suffix}`;
 
 /** No more files of the directory are parsed. */
 const manifestsMax = 50;

@@ -2,10 +2,10 @@
 
 import type { Stats } from 'node:fs';
 import { lstat, readlink, stat } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
 import { collectFailedReads, ignoreFailedReads, reportFailedReads } from '../failed-reads.js';
 import { fileBytesMax, type HostFiles, listNames, resolveBelow, statFile } from '../host-files.js';
 import { type Gap, noteGap } from '../probe-budget.js';
-import { baseName, directoryOf } from '../shell-words.js';
 import { findYamlValue } from '../yaml/yaml-value.js';
 import { findManifestDirectory, parking } from './directory.js';
 import { isValid, type Manifest, readManifest } from './manifest.js';
@@ -125,15 +125,15 @@ async function examineCopy(host: HostFiles, path: string): Promise<Copy | undefi
   if (!owned.every(hasTrustedOwner)) {
     return undefined;
   }
-  const place = await host.actualPath(directoryOf(path));
-  const entry = await lstat(`${place}/${baseName(path)}`);
+  const place = await host.actualPath(dirname(path));
+  const entry = await lstat(`${place}/${basename(path)}`);
   // A relative link would lead somewhere else after a move.
-  if (entry.isSymbolicLink() && !(await readlink(`${place}/${baseName(path)}`)).startsWith('/')) {
+  if (entry.isSymbolicLink() && !(await readlink(`${place}/${basename(path)}`)).startsWith('/')) {
     return undefined;
   }
   // A rename sets only the ctime of a directory. A new file in it sets the mtime too.
   const { ctimeMs, mtimeMs } = await stat(place);
-  const isRenamed = suggestsCopies.test(baseName(directoryOf(path))) && ctimeMs > mtimeMs;
+  const isRenamed = suggestsCopies.test(basename(dirname(path))) && ctimeMs > mtimeMs;
   const movedAtMs = Math.max(entry.ctimeMs, isRenamed ? ctimeMs : 0);
   return { path, realPath, movedAtMs, isOutdated: outdated.test(path) || outdated.test(realPath) };
 }

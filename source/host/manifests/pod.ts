@@ -1,11 +1,12 @@
 /** Reads a pod as the kubelet does: its containers, their commands and their mounts. */
 
+import { basename } from 'node:path';
 import { isImageOf } from '../container-run.js';
 import { inWorkingDirectory, mapDirectories } from '../host-path.js';
 import type { LaunchedProgram, VolumeMount } from '../launch.js';
 import { findCall, isLiteralCommand, isWrapper } from '../program-call.js';
 import { settingsFromArguments, settingsFromVariables } from '../settings.js';
-import { baseName, type Variables } from '../shell-words.js';
+import type { Variables } from '../shell-words.js';
 import { findYamlValue, itemsOf, textOf, type YamlValue } from '../yaml/yaml-value.js';
 
 export interface Container {
@@ -81,8 +82,8 @@ function findProcessName(
   command: readonly string[],
   variables: Variables,
 ): string | undefined {
-  const ofImage = baseName(textAt(spec, 'image') ?? '').replace(/[:@].*/su, '');
-  const first = itemsAt(spec, 'command').length === 0 ? ofImage : baseName(command[0] ?? '');
+  const ofImage = basename(textAt(spec, 'image') ?? '').replace(/[:@].*/su, '');
+  const first = itemsAt(spec, 'command').length === 0 ? ofImage : basename(command[0] ?? '');
   return first !== '' && !isWrapper(first)
     ? first
     : [textAt(spec, 'name'), ofImage].find(

@@ -1,10 +1,10 @@
 /** Chooses the manifest of a stopped member among the copies that lie around on a host. */
 
+import { basename, dirname } from 'node:path';
 import { type HostFiles, hasAny, listNames } from '../../../host/host-files.js';
 import { findLastWrite } from '../../../host/last-write.js';
 import { findManifestDirectory, parking } from '../../../host/manifests/directory.js';
 import { listMovedManifests, type MovedManifest } from '../../../host/manifests/moved-copies.js';
-import { baseName, directoryOf } from '../../../host/shell-words.js';
 import type { Candidate } from './candidate.js';
 import { ignoreUnreadable } from './optional-files.js';
 import { type StaticPod, toStaticPod } from './static-pod.js';
@@ -63,11 +63,11 @@ async function hasTracesOfMember(host: HostFiles): Promise<boolean> {
 }
 
 const isStopped = ({ path }: MovedManifest): boolean =>
-  directoryOf(path) === parking.directory && path.endsWith(parking.suffix);
+  dirname(path) === parking.directory && path.endsWith(parking.suffix);
 
 /** The file's name in the kubelet's directory. Undefined for OpenShift's pod, and for a pod with another name. */
 function findProperName(copy: MovedManifest): string | undefined {
-  const name = baseName(copy.path);
+  const name = basename(copy.path);
   if (isStopped(copy)) {
     return name.slice(0, -parking.suffix.length);
   }

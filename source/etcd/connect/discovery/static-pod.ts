@@ -1,5 +1,6 @@
 /** Finds the static pod of a program, and reads as few manifests as possible, because every command starts here. */
 
+import { basename, dirname } from 'node:path';
 import type { HostFiles } from '../../../host/host-files.js';
 import { configFile } from '../../../host/kubelet/kubeadm-paths.js';
 import {
@@ -9,7 +10,6 @@ import {
 } from '../../../host/manifests/directory.js';
 import { isValid, type Manifest, readManifest, selectRunning } from '../../../host/manifests/manifest.js';
 import { findProgram, type PodProgram } from '../../../host/manifests/pod.js';
-import { baseName, directoryOf } from '../../../host/shell-words.js';
 import { loadYamlFile } from '../../../host/yaml/yaml-file.js';
 import { findYamlValue } from '../../../host/yaml/yaml-value.js';
 import { findFirst, ignoreUnreadable } from './optional-files.js';
@@ -23,7 +23,7 @@ export function toStaticPod(manifest: Manifest, program: string): StaticPod | un
   return found && { ...manifest, ...found };
 }
 
-const isNamedAfter = (path: string, program: string): boolean => baseName(path).startsWith(program);
+const isNamedAfter = (path: string, program: string): boolean => basename(path).startsWith(program);
 
 /** A file with another name is parsed only if it contains the program's name. */
 const readIfAbout = (host: HostFiles, path: string, program: string): Promise<Manifest> =>
@@ -56,7 +56,7 @@ export async function findStaticPod(
   isPassedOver: (name: string) => boolean = () => false,
 ): Promise<StaticPod | undefined> {
   return findFirst(listLikelyPaths(host, program), async (path) => {
-    if (isPassedOver(baseName(path))) {
+    if (isPassedOver(basename(path))) {
       return undefined;
     }
     const reading = readStaticPod(host, path, program, source);
@@ -77,7 +77,7 @@ export async function findRunningPod(
   if (first?.id === undefined) {
     return first;
   }
-  const paths = await listManifestPaths(host, directoryOf(first.path));
+  const paths = await listManifestPaths(host, dirname(first.path));
   const rivals = paths.filter((path) => path > first.path || !isValid(first));
   const manifests = await Promise.all(rivals.map((path) => readIfAbout(host, path, program)));
   const running = selectRunning(manifests.filter(({ id }) => id === first.id));
@@ -87,7 +87,7 @@ export async function findRunningPod(
 /** The usual name comes first, even if this user may not list the directory. An etcd for events comes last. */
 async function* listLikelyPaths(host: HostFiles, program: string): AsyncIterable<string> {
   const rank = (path: string) =>
-    Number(!isNamedAfter(path, program)) + 2 * Number(baseName(path).includes('events'));
+    Number(!isNamedAfter(path, program)) + 2 * Number(basename(path).includes('events'));
   const listIn = async (directory: string) => {
     const paths = await listManifestPaths(host, directory);
     return new Set([`${directory}/${program}.yaml`, ...paths.toSorted((a, b) => rank(a) - rank(b))]);

@@ -9,10 +9,10 @@ import {
 import type { HostFiles } from '../../../host/host-files.js';
 import { inWorkingDirectory, sameOnHost } from '../../../host/host-path.js';
 import type { LaunchedProgram } from '../../../host/launch.js';
-import { findCall, isLiteralCommand } from '../../../host/program-call.js';
+import { findCall, isLiteralCommand, isPathOf } from '../../../host/program-call.js';
 import { resolveLinks } from '../../../host/resolve-links.js';
 import { settingsFromArguments, settingsFromVariables } from '../../../host/settings.js';
-import { baseName, hasUnknownVariable, type Variables } from '../../../host/shell-words.js';
+import { hasUnknownVariable, type Variables } from '../../../host/shell-words.js';
 import { listUnitFiles, loadUnit, readVariables } from '../../../host/systemd/read-unit.js';
 import { listServiceFiles } from '../../../host/systemd/service-files.js';
 import type { ServiceUnit } from '../../../host/systemd/service-unit.js';
@@ -117,7 +117,7 @@ async function readService(
       isLiteral: isLiteralUnit(unit, argv, variables) && !argv.some((word) => word.endsWith('-wrapper')),
       program:
         container === undefined
-          ? argv.find((word) => word.startsWith('/') && baseName(word) === program)
+          ? argv.find((word) => word.startsWith('/') && isPathOf(program, word))
           : undefined,
       image:
         container &&

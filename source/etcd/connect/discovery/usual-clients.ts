@@ -1,7 +1,8 @@
+import { basename, dirname } from 'node:path';
 import { filterAsync } from '../../../base/collections.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import type { HostPath } from '../../../host/host-path.js';
-import { baseName, directoryOf, type Variables } from '../../../host/shell-words.js';
+import type { Variables } from '../../../host/shell-words.js';
 import { describeUsedEtcd, findApiServer } from './api-server.js';
 import type { ClientPair } from './candidate.js';
 import { createPair } from './etcd-server.js';
@@ -41,7 +42,7 @@ export function listUsualPairs(serverCertificate: string | undefined): readonly 
     return [];
   }
   return [
-    ...usualNames.map((name) => createPair(directoryOf(serverCertificate), name)),
+    ...usualNames.map((name) => createPair(dirname(serverCertificate), name)),
     ...guessKubesprayPairs(serverCertificate),
   ].map((pair) => ({ ...pair, origin: 'guess' }));
 }
@@ -50,12 +51,12 @@ export function listUsualPairs(serverCertificate: string | undefined): readonly 
  * Lists the pairs of kubespray, which puts `node-NAME.pem` and `admin-NAME.pem` next to `member-NAME.pem`.
  */
 function guessKubesprayPairs(serverCertificate: string): readonly ClientPair[] {
-  const [, host] = /^member-(.+)\.pem$/u.exec(baseName(serverCertificate)) ?? [];
+  const [, host] = /^member-(.+)\.pem$/u.exec(basename(serverCertificate)) ?? [];
   if (host === undefined) {
     return [];
   }
   return ['node', 'admin'].map((role) => {
-    const path = `${directoryOf(serverCertificate)}/${role}-${host}`;
+    const path = `${dirname(serverCertificate)}/${role}-${host}`;
     return { name: `${role}-${host}`, certificate: `${path}.pem`, key: `${path}-key.pem` };
   });
 }

@@ -1,6 +1,6 @@
+import { dirname } from 'node:path';
 import { kubeconfigPath } from '../../../host/credentials/kubeadm.js';
 import { manifestDirectory } from '../../../host/manifests/directory.js';
-import { directoryOf } from '../../../host/shell-words.js';
 import { message, setting } from '../../../messages/message.js';
 import type { ControlPlane, Distribution } from '../distribution.js';
 import { endAnyEtcd, superviseStaticPod } from '../supervisors/static-pod.js';
@@ -20,6 +20,6 @@ export const plainControlPlane: ControlPlane = {
   nodeMarkers: [manifestDirectory],
   masterMarkers: ['yaml', 'manifest'].map((ending) => `${manifestDirectory}/kube-apiserver.${ending}`),
   kubeconfigs: [...usualKubeconfigs, '/var/lib/kube-scheduler/kubeconfig'],
-  listCertificateDirectories: async (_, clientCa) => (clientCa === undefined ? [] : [directoryOf(clientCa)]),
+  listCertificateDirectories: async (_, clientCa) => (clientCa === undefined ? [] : [dirname(clientCa)]),
   renewal: { text: 'renew it with the tool that created it, then restart the control plane' },
 };

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import { errorCode } from '../../../../node-core/shared/disk-error.js';
 import { errorMessage } from '../../../../node-core/shared/error-message.js';
 import { filterAsync } from '../../../base/collections.js';
@@ -20,7 +21,6 @@ import { expandPlace } from '../../../host/expand-place.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { findJobDirectories } from '../../../host/jobs/backup-jobs.js';
 import { scaleTimeout } from '../../../host/probe-budget.js';
-import { directoryOf } from '../../../host/shell-words.js';
 import { findBackupAgeMaxMs } from '../../evidence/backups/backups.js';
 import type { BackupDirectory } from '../../evidence/cluster/evidence.js';
 import type { EarlierCheck } from '../../evidence/data-directories/earlier-data.js';
@@ -127,7 +127,7 @@ async function readDirectory(
     const future = futureDated === undefined ? {} : { futureDated: toShown(futureDated) };
     const earlier = isEarlier && { ofEarlierCluster: toBackup(found.wanted) };
     // The next backup is saved next to a snapshot that the operator has named.
-    const directory = found.file?.path === actualPath ? directoryOf(path) : path;
+    const directory = found.file?.path === actualPath ? dirname(path) : path;
     return {
       path: directory,
       newest: toBackup(found.file),
@@ -174,7 +174,10 @@ export async function findScheduledDirectory(
  */
 export async function listKubesprayDirectories(host: HostFiles): Promise<readonly string[]> {
   const paths = await expandPlace(host, '/var/backups/etcd-*/snapshot.db');
-  return (await filterAsync(paths, (path) => host.exists(path))).map(directoryOf).toSorted().toReversed();
+  return (await filterAsync(paths, (path) => host.exists(path)))
+    .map((path) => dirname(path))
+    .toSorted()
+    .toReversed();
 }
 
 /** The cluster whose backups count, and the rescues that led to it. */

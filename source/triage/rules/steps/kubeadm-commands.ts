@@ -3,6 +3,7 @@
  * default route, which may be wrong on a master with two networks.
  */
 
+import { dirname } from 'node:path';
 import { shellWord } from '../../../../node-core/shared/shell-word.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
@@ -13,7 +14,6 @@ import {
   kubeconfigPath,
   kubeletPairPath,
 } from '../../../host/credentials/kubeadm.js';
-import { directoryOf } from '../../../host/shell-words.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand, shellCommand } from '../../../messages/typed-command.js';
 import type { KubeadmNode } from '../../evidence/kubernetes/kubeadm-node.js';
@@ -112,7 +112,7 @@ export function renewKubelet(node: KubeadmNode | undefined): Advice {
     return { next: guide };
   }
   const pair = kubeletPairPath(node.paths?.kubeletCertificates);
-  const [kubeletPair, pki] = [pair, directoryOf(pair)].map(toWord);
+  const [kubeletPair, pki] = [pair, dirname(pair)].map(toWord);
   const user = toWord(`system:node:${node.name}`);
   const create = `(umask 077 && kubeadm kubeconfig user --org system:nodes --client-name ${user} > ${created})`;
   const steps = [

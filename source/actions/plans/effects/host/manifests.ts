@@ -1,6 +1,7 @@
 /** The file that the kubelet runs afterwards must be the manifest that ran last. */
 
 import { stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { formatList } from '../../../../base/text/format-list.js';
 import { formatAge, minuteMs } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
@@ -12,7 +13,6 @@ import { isValid, readManifest, selectRunning } from '../../../../host/manifests
 import { searchMovedManifests } from '../../../../host/manifests/moved-copies.js';
 import { findProgram } from '../../../../host/manifests/pod.js';
 import { describeGaps } from '../../../../host/probe-budget.js';
-import { directoryOf } from '../../../../host/shell-words.js';
 import { findRestartCost } from '../../../../triage/evidence/cluster/restart-cost.js';
 import { describeManifestDoubt } from '../../../../triage/evidence/start/start-doubt.js';
 import { type ProofTask, proveManifest } from '../../../../triage/probe-host.js';
@@ -51,7 +51,7 @@ export async function checkInstalled(
     .filter(({ text, isOutdated }) => text !== manifest.text && !isOutdated)
     .map(({ path }) => safeText(path));
   // The manual says to park a manifest there, so that file does not depend on the search of other places.
-  const mayHaveOthers = unread.length > 0 && directoryOf(file) !== parking.directory;
+  const mayHaveOthers = unread.length > 0 && dirname(file) !== parking.directory;
   const text = [
     doubt,
     when && `It was ${when}`,

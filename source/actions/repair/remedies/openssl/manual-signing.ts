@@ -1,6 +1,6 @@
 /** Prints the signing of certificates whose CA has its key elsewhere. No private key leaves its host. */
 
-import { parse } from 'node:path';
+import { dirname, parse } from 'node:path';
 import { formatList } from '../../../../base/text/format-list.js';
 import { dayMs } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
@@ -9,7 +9,6 @@ import {
   joinCommands,
   keyPlaceholder,
 } from '../../../../etcd/distributions/steps/certificate-commands.js';
-import { directoryOf } from '../../../../host/shell-words.js';
 import { hostCommand, onExamined, type TypedCommand } from '../../../../messages/typed-command.js';
 import { memberLabel } from '../../../../triage/evidence/cluster/responding-members.js';
 import { isListComplete } from '../../../../triage/evidence/host/down-member.js';
@@ -36,7 +35,7 @@ export async function explainUnsigned(
     ...(issuer === undefined
       ? []
       : [
-          `${formatList(ofIssuer.map(({ path }) => path))}, because the key of the CA ${issuer} is not in ${directoryOf(issuer)}`,
+          `${formatList(ofIssuer.map(({ path }) => path))}, because the key of the CA ${issuer} is not in ${dirname(issuer)}`,
         ]),
     ...obstacles,
   ];

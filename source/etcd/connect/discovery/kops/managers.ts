@@ -1,5 +1,5 @@
+import { basename } from 'node:path';
 import type { HostFiles } from '../../../../host/host-files.js';
-import { baseName } from '../../../../host/shell-words.js';
 import { parseEndpointUrl } from '../../endpoint.js';
 import { splitUrls } from '../etcd-server.js';
 import { findFirst } from '../optional-files.js';
@@ -10,7 +10,7 @@ export async function* listManagers(host: HostFiles): AsyncIterable<StaticPod> {
   const seen = new Set<string>();
   const findNext = () => findStaticPod(host, 'etcd-manager', 'kops', (name) => seen.has(name));
   for (let pod = await findNext(); pod !== undefined; pod = await findNext()) {
-    seen.add(baseName(pod.path));
+    seen.add(basename(pod.path));
     yield pod;
   }
 }

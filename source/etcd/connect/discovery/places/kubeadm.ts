@@ -1,8 +1,8 @@
+import { dirname } from 'node:path';
 import type { HostFiles } from '../../../../host/host-files.js';
 import { parking } from '../../../../host/manifests/directory.js';
 import { isLoopbackUrl } from '../../../../host/network/address-syntax.js';
 import type { Settings } from '../../../../host/settings.js';
-import { directoryOf } from '../../../../host/shell-words.js';
 import type { Installation } from '../../../distributions/installation.js';
 import { usualEtcdManifest } from '../../../distributions/kinds/static-pod.js';
 import { ConnectionError } from '../../connection-error.js';
@@ -78,9 +78,9 @@ function listClientsNextTo(
   if (serverCertificate === undefined) {
     return [];
   }
-  const directory = directoryOf(serverCertificate);
+  const directory = dirname(serverCertificate);
   const ofProbe = createPair(directory, 'healthcheck-client');
-  const ofApiServer = createPair(directoryOf(directory), 'apiserver-etcd-client');
+  const ofApiServer = createPair(dirname(directory), 'apiserver-etcd-client');
   return [
     { ...ofProbe, renewal: clientRenewal(installation, `etcd-${ofProbe.name}`) },
     { ...ofApiServer, renewal: clientRenewal(installation, ofApiServer.name) },

@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { collectAll } from '../../../../base/collections.js';
 import { type HostFiles, hasAny, listNames, readText } from '../../../../host/host-files.js';
 import { sameOnHost } from '../../../../host/host-path.js';
@@ -6,7 +7,7 @@ import {
   settingsFromConfiguration,
   settingsFromVariables,
 } from '../../../../host/settings.js';
-import { baseName, type Variables } from '../../../../host/shell-words.js';
+import type { Variables } from '../../../../host/shell-words.js';
 import { parseEnvironmentFile, type Reader } from '../../../../host/systemd/environment-file.js';
 import { listUnitFiles } from '../../../../host/systemd/read-unit.js';
 import { readUnitActivity } from '../../../../host/units.js';
@@ -158,7 +159,7 @@ async function findUsualUnit(host: HostFiles): Promise<string | undefined> {
 }
 
 async function readConfigured(host: HostFiles, path: string, reader: Reader): Promise<Configured> {
-  const source = baseName(path);
+  const source = basename(path);
   const file = { value: path, source };
   const evidence = `etcd's settings in ${path}`;
   const unit = path.startsWith('/var/snap/') ? 'snap.etcd.etcd' : await findUsualUnit(host);

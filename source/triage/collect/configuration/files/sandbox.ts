@@ -1,11 +1,11 @@
 /** Finds paths that etcd needs and that its unit's sandbox denies, and the settings that would allow them. */
 
+import { basename, dirname } from 'node:path';
 import { formatList } from '../../../../base/text/format-list.js';
 import { readText } from '../../../../host/host-files.js';
 import { findFlagPath } from '../../../../host/host-path.js';
 import { isWithin, resolveLinks } from '../../../../host/resolve-links.js';
 import { type Line, readLines } from '../../../../host/setting-sources.js';
-import { baseName, directoryOf } from '../../../../host/shell-words.js';
 import { listDropIns } from '../../../../host/systemd/read-unit.js';
 import { findDenyingRule, type PathRule, pathLists, readSandbox } from '../../../../host/systemd/sandbox.js';
 import type { Facts } from '../../../evidence/facts.js';
@@ -29,7 +29,7 @@ export async function checkSandbox(member: Member): Promise<Result | undefined> 
   if (!unit.endsWith('.service') || launch?.image !== undefined || !member.isLiteral) {
     return undefined;
   }
-  const name = baseName(unit);
+  const name = basename(unit);
   const files = [unit, ...(await listAllDropIns(member, name))];
   const texts = await Promise.all(files.map((path) => readText(host, path)));
   const rules = await readSandbox(host, name, texts);
@@ -65,16 +65,16 @@ export async function checkSandbox(member: Member): Promise<Result | undefined> 
 /** `service.d` applies to all services. LXC, for example, turns the sandbox off there. */
 async function listAllDropIns({ host }: Member, name: string): Promise<readonly string[]> {
   const paths = [...(await listDropIns(host, 'service')), ...(await listDropIns(host, name))];
-  const byName = new Map(paths.map((path) => [baseName(path), path]));
+  const byName = new Map(paths.map((path) => [basename(path), path]));
   return [...byName.keys()].sort().flatMap((file) => byName.get(file) ?? []);
 }
 
 async function listNeeds(member: Member): Promise<readonly Need[]> {
   const { host, etcd, settings, sources, launch, hasWal } = member;
   // etcd makes a new WAL next to its directory, and then renames it.
-  const wal = etcd.walDirectory && hasWal === false ? directoryOf(etcd.walDirectory) : etcd.walDirectory;
+  const wal = etcd.walDirectory && hasWal === false ? dirname(etcd.walDirectory) : etcd.walDirectory;
   const logs = (settings.get('log-outputs') ?? '').split(',').filter((output) => output.startsWith('/'));
-  const written = [etcd.dataDirectory, wal, ...logs.map(directoryOf)];
+  const written = [etcd.dataDirectory, wal, ...logs.map((path) => dirname(path))];
   const tlsFlags = [...settings.keys()].filter((flag) => /(?:^|-)(?:cert|key|trusted-ca)-file$/u.test(flag));
   const read = [launch?.program, sources.configFile, ...tlsFlags.map((flag) => findFlagPath(member, flag))];
   const paths = [...new Set([...written, ...read])].flatMap((path) => (path?.startsWith('/') ? path : []));

@@ -1,5 +1,6 @@
 /** Finds faults in the files that start etcd: they are missing, cannot be parsed, or exist twice. */
 
+import { basename } from 'node:path';
 import { errorCode } from '../../../../../node-core/shared/disk-error.js';
 import { formatList } from '../../../../base/text/format-list.js';
 import { ignoreUnreadable } from '../../../../etcd/connect/discovery/optional-files.js';
@@ -20,7 +21,6 @@ import {
 } from '../../../../host/manifests/directory.js';
 import { isValid, type Manifest } from '../../../../host/manifests/manifest.js';
 import { findProgram } from '../../../../host/manifests/pod.js';
-import { baseName } from '../../../../host/shell-words.js';
 import { loadYamlFile } from '../../../../host/yaml/yaml-file.js';
 import type { StartCause } from '../../../evidence/start/cause.js';
 import { configurationCause, lacksVolume, type Member, type Result, type Results } from '../member.js';
@@ -38,7 +38,7 @@ export async function checkManifests(
   const files = await readManifests(host, directory);
   const own = files.find(({ path }) => path === manifest);
   // A copy runs in place of a manifest that cannot be parsed, so that manifest is then not a cause.
-  const usual = files.find(({ path }) => baseName(path) === 'etcd.yaml');
+  const usual = files.find(({ path }) => basename(path) === 'etcd.yaml');
   if (own !== undefined) {
     return findCopies(own, files);
   }

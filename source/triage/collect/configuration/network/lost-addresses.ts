@@ -1,6 +1,7 @@
 /** Finds addresses that etcd listens on, and that the host lacks. */
 
 import { isIP } from 'node:net';
+import { dirname } from 'node:path';
 import { filterAsync } from '../../../../base/collections.js';
 import { formatList } from '../../../../base/text/format-list.js';
 import { safeText } from '../../../../base/text/safe-text.js';
@@ -15,7 +16,6 @@ import { readNetwork } from '../../../../host/network/addresses.js';
 import { type FlagUrl, parseUrls } from '../../../../host/network/flag-urls.js';
 import { canBind, hasAddress } from '../../../../host/network/local-address.js';
 import { readLines } from '../../../../host/setting-sources.js';
-import { directoryOf } from '../../../../host/shell-words.js';
 import { isMember } from '../../../evidence/network/move.js';
 import { findMove } from '../../network/judge-move.js';
 import {
@@ -173,7 +173,7 @@ async function listPaths(host: HostFiles, { sources, certificates }: EtcdFiles):
   const directories = [
     manifests,
     await findCertificateDirectory(host),
-    ...certificates.map(directoryOf),
+    ...certificates.map((path) => dirname(path)),
     ...usualDirectories,
   ];
   const listed = await Promise.all(directories.map((directory) => listFiles(host, directory)));

@@ -1,4 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
+import { basename } from 'node:path';
 import { listCertificates } from '../../../../../node-core/shared/trust/parse-certificates.js';
 import { filterAsync, listGroups } from '../../../../base/collections.js';
 import type { Installation } from '../../../../etcd/distributions/installation.js';
@@ -14,7 +15,6 @@ import { findFlagPath } from '../../../../host/host-path.js';
 import type { HostReader } from '../../../../host/host-reader.js';
 import { findKubeletPair, readKubeletSettings } from '../../../../host/kubelet/settings.js';
 import { readManifests } from '../../../../host/manifests/directory.js';
-import { baseName } from '../../../../host/shell-words.js';
 import type { HostCertificate } from '../../../evidence/kubernetes/evidence.js';
 import type { HostProgram } from './manifest-program.js';
 import type { StaticPods } from './static-pods.js';
@@ -34,7 +34,7 @@ const users: readonly (readonly [name: RegExp, user: string])[] = [
 
 function describeUser(path: string): string {
   // kops has a `server.crt` in the directory of each program.
-  const name = /kube-(scheduler|controller-manager)\/server\.crt$/u.exec(path)?.[1] ?? baseName(path);
+  const name = /kube-(scheduler|controller-manager)\/server\.crt$/u.exec(path)?.[1] ?? basename(path);
   return users.find(([pattern]) => pattern.test(name))?.[1] ?? 'a control plane component';
 }
 
@@ -155,7 +155,7 @@ export const findFingerprints = (pem: string): readonly string[] =>
 /** Only the names of files are compared, because a path may be relative, or inside a container. */
 function omitNamed(paths: readonly string[], texts: readonly string[]): readonly string[] {
   return paths.filter((path) => {
-    const name = baseName(path).replaceAll(/\W/gu, '.');
+    const name = basename(path).replaceAll(/\W/gu, '.');
     const word = new RegExp(`(?<![\\w.-])${name}(?![\\w.-])`, 'u');
     return !texts.some((text) => word.test(text));
   });

@@ -1,10 +1,10 @@
 /** Distinguishes the manifest of a program from its copies in the kubelet's directory. */
 
+import { basename } from 'node:path';
 import { errorCode } from '../../../../../node-core/shared/disk-error.js';
 import { errorMessage } from '../../../../../node-core/shared/error-message.js';
 import { type Manifest, selectRunning } from '../../../../host/manifests/manifest.js';
 import { findProgram } from '../../../../host/manifests/pod.js';
-import { baseName } from '../../../../host/shell-words.js';
 import type { IgnoredManifest, StaticPodEvidence } from '../evidence.js';
 
 type Fault = Extract<StaticPodEvidence['state'], { kind: 'not-understood' | 'lacks-volume' }>;
@@ -14,7 +14,7 @@ export function selectManifest(
   all: readonly Manifest[],
   name: string,
 ): { readonly manifest: Manifest; readonly ignored: readonly IgnoredManifest[] } | undefined {
-  const isNamed = ({ path }: Manifest): boolean => baseName(path).startsWith(name);
+  const isNamed = ({ path }: Manifest): boolean => basename(path).startsWith(name);
   const running = all.filter((each) => findProgram(each, name) !== undefined);
   const first = running.find(isNamed) ?? running[0] ?? all.find(isNamed);
   if (first === undefined) {
@@ -36,7 +36,7 @@ export function selectManifest(
 }
 
 export const hasUsualName = (path: string, program: string): boolean =>
-  ['.yaml', '-pod.yaml', '.manifest'].some((ending) => baseName(path) === program + ending);
+  ['.yaml', '-pod.yaml', '.manifest'].some((ending) => basename(path) === program + ending);
 
 /** The reason why the kubelet does not run the file. The kubelet may read a file that this user may not. */
 export function findFault({ rejection, readError, text }: Manifest): Fault | undefined {

@@ -1,10 +1,10 @@
+import { basename } from 'node:path';
 import { shellWord } from '../../../../../node-core/shared/shell-word.js';
 import { formatList } from '../../../../base/text/format-list.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
 import { listStopCommands } from '../../../../etcd/distributions/printed-steps.js';
 import { manifestDirectory, parking } from '../../../../host/manifests/directory.js';
-import { baseName } from '../../../../host/shell-words.js';
 import { message, setting } from '../../../../messages/message.js';
 import { hostCommand, shellCommand } from '../../../../messages/typed-command.js';
 import type {
@@ -48,13 +48,13 @@ export const fileCorrections: CorrectionTable<FileDetails> = {
 
 function moveCopies({ own, copies, hasSameData }: ManifestCopies): CauseAdvice {
   const copyMoves = copies.map((path) =>
-    hostCommand('mv', '--backup=numbered', path, `${parking.directory}/${baseName(path)}.copy`),
+    hostCommand('mv', '--backup=numbered', path, `${parking.directory}/${basename(path)}.copy`),
   );
   return {
     next: 'move all but the correct manifest out of that directory',
     copyMoves,
     // If a copy names other directories, etcd would start on other data without that copy.
-    ...(baseName(own) === 'etcd.yaml' && hasSameData && { commands: copyMoves }),
+    ...(basename(own) === 'etcd.yaml' && hasSameData && { commands: copyMoves }),
   };
 }
 
@@ -91,7 +91,7 @@ function suggestDropIn({ unit, lastDropIn = '', sufficientSettings }: SandboxFau
   }
   const directory = `/etc/systemd/system/${unit}.d`;
   // The drop-in must apply last, and must not replace another.
-  const last = baseName(lastDropIn);
+  const last = basename(lastDropIn);
   const file = last < 'paths.conf' ? 'paths.conf' : last.replace(/\.conf$/u, '_paths.conf');
   const quote = (word: string) => shellWord(safeText(word));
   const lines = ['[Service]', ...sufficientSettings];

@@ -1,7 +1,7 @@
+import { basename } from 'node:path';
 import { formatList } from '../../../../base/text/format-list.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
 import { parking } from '../../../../host/manifests/directory.js';
-import { baseName } from '../../../../host/shell-words.js';
 import { message, setting } from '../../../../messages/message.js';
 import { commandUnless, hostCommand, type TypedCommand } from '../../../../messages/typed-command.js';
 import { electionMaxMs } from '../../../evidence/configuration/command-line.js';
@@ -136,7 +136,7 @@ function listEditCommands(
     return undefined;
   }
   // The kubelet would run a copy in its directory. systemd ignores this ending.
-  const backup = `${isPod ? `${parking.directory}/${baseName(path)}` : path}.before-edit`;
+  const backup = `${isPod ? `${parking.directory}/${basename(path)}` : path}.before-edit`;
   return [
     commandUnless(['test', '-e', backup], ['cp', '-p', path, backup]),
     hostCommand('sed', '-i', '--follow-symlinks', ...edits.flatMap(({ script }) => ['-e', script]), path),

@@ -1,6 +1,6 @@
+import { basename } from 'node:path';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { parking } from '../../../../host/manifests/directory.js';
-import { baseName } from '../../../../host/shell-words.js';
 import { type HostCommand, hostCommand } from '../../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../../evidence/cluster/evidence.js';
 import { findRestartCost } from '../../../evidence/cluster/restart-cost.js';
@@ -28,7 +28,7 @@ export function judgeCopies(
     return undefined;
   }
   const paths = [...ignored.map((each) => each.path), path];
-  const [running, hidden] = [path, other.path].map((each) => safeText(baseName(each)));
+  const [running, hidden] = [path, other.path].map((each) => safeText(basename(each)));
   const worst = other.flags.some((flag) => storageFlag.test(flag)) ? 'critical' : severity;
   const cost = program === 'etcd' && etcd !== undefined ? findRestartCost(etcd) : undefined;
   return {
@@ -64,14 +64,14 @@ export function listCopyMoves({ program, path, ignored = [] }: StaticPodEvidence
   const copies = valid.filter((each) => !hasUsualName(each, program));
   return copies.length < valid.length
     ? copies.map((copy) =>
-        hostCommand('mv', '--backup=numbered', copy, `${parking.directory}/${baseName(copy)}.copy`),
+        hostCommand('mv', '--backup=numbered', copy, `${parking.directory}/${basename(copy)}.copy`),
       )
     : [];
 }
 
 function describeDifference({ path, problem, flags, isEqual }: IgnoredManifest): string {
   if (problem !== undefined) {
-    return `the kubelet rejects ${safeText(baseName(path))}: ${safeText(problem)}`;
+    return `the kubelet rejects ${safeText(basename(path))}: ${safeText(problem)}`;
   }
   if (isEqual) {
     return 'they are currently identical';
