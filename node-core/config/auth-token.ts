@@ -4,7 +4,7 @@ import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } fr
 import { readBoundedFile, smallFileBytesMax } from '../shared/bounded-read.js';
 import { parseGoDuration } from '../shared/duration.js';
 import { errorMessage } from '../shared/error-message.js';
-import { plainPem } from '../shared/text-file.js';
+import { EncodingError, pemOfFile } from '../shared/text-file.js';
 import {
   curveOf,
   familyOf,
@@ -116,9 +116,9 @@ function pairedKeys(
   publicBytes: Buffer | undefined,
 ): JwtKeys {
   const signKey =
-    privateBytes && parseKey('priv-key', algorithm, () => createPrivateKey(plainPem(privateBytes)));
+    privateBytes && parseKey('priv-key', algorithm, () => createPrivateKey(pemOfFile(privateBytes)));
   const publicKey =
-    publicBytes && parseKey('pub-key', algorithm, () => createPublicKey(plainPem(publicBytes)));
+    publicBytes && parseKey('pub-key', algorithm, () => createPublicKey(pemOfFile(publicBytes)));
   const verifyKey = signKey === undefined ? publicKey : createPublicKey(signKey);
   if (verifyKey === undefined) {
     throw new ConfigError(`${flag}: ${algorithm} needs priv-key, or pub-key to verify tokens only`);
@@ -141,7 +141,10 @@ function parseKey(name: string, algorithm: JwtAlgorithmName, parse: () => KeyObj
   let key: KeyObject;
   try {
     key = parse();
-  } catch {
+  } catch (error) {
+    if (error instanceof EncodingError) {
+      throw new ConfigError(`${flag}: ${name} cannot be read: ${error.message}`);
+    }
     throw new ConfigError(`${flag}: ${name} does not contain a key in PEM format`);
   }
   const family = familyOf(algorithm);

@@ -2,7 +2,7 @@
 
 import { readBoundedFile, smallFileBytesMax } from '../shared/bounded-read.js';
 import { errorMessage } from '../shared/error-message.js';
-import { textOfFile } from '../shared/text-file.js';
+import { textOfYaml } from '../shared/text-file.js';
 import { parseConfigFile } from './config-file.js';
 import { ConfigError } from './errors.js';
 import { configFilePath, parseSettings } from './parse-settings.js';
@@ -28,7 +28,7 @@ export async function loadSettings(
   }
   let text: string;
   try {
-    text = textOfFile(await readBoundedFile(path, smallFileBytesMax, signal));
+    text = textOfYaml(await readBoundedFile(path, smallFileBytesMax, signal));
   } catch (error) {
     signal?.throwIfAborted();
     const reason = errorMessage(error);

@@ -6,7 +6,7 @@ import type { SecureContextOptions, TLSSocket, TlsOptions } from 'node:tls';
 import type { TlsSource } from '../ports/tls-source.js';
 import { readBoundedFileSync, smallFileBytesMax } from '../shared/bounded-read.js';
 import { errorMessage } from '../shared/error-message.js';
-import { plainPem } from '../shared/text-file.js';
+import { pemOfFile, refuseUtf16 } from '../shared/text-file.js';
 import { alignWithGo } from '../shared/trust/context-options.js';
 import { findChainError } from '../shared/trust/handshake.js';
 import { coversHost } from '../shared/trust/names.js';
@@ -161,9 +161,14 @@ function readContext({ files, settings, wallMs, logger }: TlsSourceOptions): Sec
   });
 }
 
-function readPem(flag: string, path: string): Buffer {
+const readPem = (flag: string, path: string): Buffer => pemOfFile(readTlsFile(flag, path));
+
+/** Returns the exact bytes, because a revocation list may be in DER. */
+function readTlsFile(flag: string, path: string): Buffer {
   try {
-    return plainPem(readBoundedFileSync(path, smallFileBytesMax));
+    const bytes = readBoundedFileSync(path, smallFileBytesMax);
+    refuseUtf16(bytes);
+    return bytes;
   } catch (error) {
     const reason = errorMessage(error);
     throw new ConfigError(`${flag} cannot be read: ${reason}`);
@@ -178,7 +183,7 @@ function readRevoked({ revokedFile: path, flags }: TlsSettings): ReadonlySet<big
   if (path === undefined) {
     return new Set();
   }
-  const file = readPem(`--${flags.revoked}`, path);
+  const file = readTlsFile(`--${flags.revoked}`, path);
   try {
     return parseRevokedSerials(file);
   } catch (error) {

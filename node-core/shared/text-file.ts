@@ -1,70 +1,78 @@
 import { isUtf8 } from 'node:buffer';
 import { ExpectedError } from './expected-error.js';
 
-const byteOrderMark = '\uFEFF';
+/** A file is not in UTF-8. The message is a clause about the file, with the way to convert it. */
+export class EncodingError extends ExpectedError {}
 
-/**
- * Decodes a text file that a person has saved: UTF-8, or UTF-16 from Windows, with or without a byte-order
- * mark, and with any line ends. The result has `\n` as its line ends and no byte-order mark. Invalid bytes
- * become U+FFFD.
- */
-export function textOfFile(bytes: Uint8Array): string {
-  const text = new TextDecoder(encodingOf(bytes), { ignoreBOM: true }).decode(bytes);
-  return (text.startsWith(byteOrderMark) ? text.slice(1) : text).replaceAll(/\r\n?/gu, '\n');
+/** Returns the encoding that the file's byte-order mark names, if it has a mark. */
+export function findMarkedEncoding(bytes: Uint8Array): 'UTF-8' | 'UTF-16LE' | 'UTF-16BE' | undefined {
+  const start = Buffer.from(bytes.subarray(0, 3)).toString('hex');
+  if (start.startsWith('fffe')) {
+    return 'UTF-16LE';
+  }
+  if (start.startsWith('feff')) {
+    return 'UTF-16BE';
+  }
+  return start === 'efbbbf' ? 'UTF-8' : undefined;
+}
+
+/** Decodes UTF-8. The result has `\n` as its line ends. Invalid bytes become U+FFFD, and the default decoder drops a byte-order mark. */
+export const textOfFile = (bytes: Uint8Array, decoder = new TextDecoder()): string =>
+  decoder.decode(bytes).replaceAll(/\r\n?/gu, '\n');
+
+/** Keeps a byte-order mark, because it hides the first line from a shell and from systemd's reader of variables. */
+export const textOfHostFile = (bytes: Uint8Array): string =>
+  textOfFile(bytes, new TextDecoder('utf-8', { ignoreBOM: true }));
+
+/** Decodes as go-yaml does for etcd and Kubernetes: UTF-8, or UTF-16 with a byte-order mark. */
+export const textOfYaml = (bytes: Uint8Array): string =>
+  textOfFile(bytes, new TextDecoder(findMarkedEncoding(bytes)));
+
+/** @throws EncodingError if the file has the byte-order mark of UTF-16 */
+export function refuseUtf16(bytes: Uint8Array): void {
+  if (findMarkedEncoding(bytes)?.startsWith('UTF-16')) {
+    throw new EncodingError('it is in UTF-16; convert it to UTF-8 with "iconv -f UTF-16 -t UTF-8 OLD > NEW"');
+  }
+}
+
+function refuseBinary(bytes: Uint8Array): void {
+  refuseUtf16(bytes);
+  if (bytes.includes(0)) {
+    throw new EncodingError('it has NUL bytes, like UTF-16 or a binary file; save it as text in UTF-8');
+  }
+}
+
+/** Decodes a file that the user has written for this program. @throws EncodingError */
+export function textOfUserFile(bytes: Uint8Array): string {
+  refuseBinary(bytes);
+  return textOfFile(bytes);
+}
+
+/** Returns a PEM file without a byte-order mark. Its parser refuses a binary file. @throws EncodingError */
+export function pemOfFile(bytes: Uint8Array): Buffer {
+  refuseUtf16(bytes);
+  return Buffer.from(textOfFile(bytes));
 }
 
 /**
- * Decodes a text that will be stored, so that no byte may be replaced.
- * @throws ExpectedError that names the first invalid line
+ * Checks a text that will be stored, so that no byte is replaced. It drops a byte-order mark, and copies nothing.
+ * @throws EncodingError, which names the first invalid line
  */
-export function exactTextOfFile(bytes: Uint8Array): string {
-  const text = textOfFile(bytes);
-  if (!text.includes('\uFFFD')) {
-    return text;
-  }
-  const encoding = encodingOf(bytes);
-  const decoded = new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes);
-  const encoded = Buffer.from(decoded, encoding === 'utf-8' ? 'utf8' : 'utf16le');
-  const at = (encoding === 'utf-16be' ? encoded.swap16() : encoded).findIndex(
-    (byte, index) => byte !== bytes[index],
-  );
-  if (at >= 0) {
-    const line = textOfFile(bytes.subarray(0, at)).split('\n').length;
-    throw new ExpectedError(`line ${line} is not valid ${encoding.toUpperCase()}; save the file as UTF-8`);
-  }
-  return text;
-}
-
-/** Like `exactTextOfFile`, but returns UTF-8. A file in UTF-8 is not copied, and keeps its line ends. */
 export function exactUtf8OfFile(bytes: Uint8Array): Uint8Array {
-  if (encodingOf(bytes) !== 'utf-8' || !isUtf8(bytes)) {
-    return Buffer.from(exactTextOfFile(bytes));
+  refuseBinary(bytes);
+  if (!isUtf8(bytes)) {
+    throw new EncodingError(`line ${findInvalidLine(bytes)} is not valid UTF-8; save the file as UTF-8`);
   }
-  return hasByteOrderMark(bytes) ? bytes.subarray(Buffer.byteLength(byteOrderMark)) : bytes;
+  return findMarkedEncoding(bytes) === 'UTF-8' ? bytes.subarray(3) : bytes;
 }
 
-export function hasByteOrderMark([first, second, third]: Uint8Array): boolean {
-  const isOfUtf8 = first === 0xef && second === 0xbb && third === 0xbf;
-  return isOfUtf8 || (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff);
-}
-
-/** Converts a PEM file to the encoding that OpenSSL can read. Other files stay unchanged. */
-export function plainPem(bytes: Buffer): Buffer {
-  const text = textOfFile(bytes);
-  return text.includes('-----BEGIN ') ? Buffer.from(text) : bytes;
-}
-
-/** Detects UTF-16 by its NUL bytes: in ASCII text, every second byte is NUL. UTF-8 text has none. */
-function encodingOf([first, second, third, fourth]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
-  if (first === 0xff && second === 0xfe) {
-    return 'utf-16le';
+/** Counts from 1. @param bytes not valid UTF-8 */
+function findInvalidLine(bytes: Uint8Array): number {
+  for (let [line, start] = [1, 0]; ; line += 1) {
+    const end = bytes.indexOf(0x0a, start);
+    if (end < 0 || !isUtf8(bytes.subarray(start, end))) {
+      return line;
+    }
+    start = end + 1;
   }
-  if (first === 0xfe && second === 0xff) {
-    return 'utf-16be';
-  }
-  const isNul = [first, second, third, fourth].map((byte) => byte === 0).join();
-  if (isNul === 'false,true,false,true') {
-    return 'utf-16le';
-  }
-  return isNul === 'true,false,true,false' ? 'utf-16be' : 'utf-8';
 }

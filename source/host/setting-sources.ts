@@ -1,6 +1,6 @@
 /** Finds the file and the line that set a flag. */
 
-import { textOfFile } from '../../node-core/shared/text-file.js';
+import { textOfHostFile, textOfYaml } from '../../node-core/shared/text-file.js';
 import type { HostFiles } from './host-files.js';
 import type { MemberSetup } from './launch.js';
 import { findConfigFile } from './setting-place.js';
@@ -27,12 +27,21 @@ export async function readSources(host: HostFiles, setup: MemberSetup): Promise<
   const paths = [...new Set([...(launch?.files ?? []), settingsFile, configFile])].filter(
     (path) => path !== undefined,
   );
-  return { configFile, paths, lines: (await Promise.all(paths.map((path) => readLines(host, path)))).flat() };
+  const lines = await Promise.all(
+    paths.map((path) => readLines(host, path, path === configFile || isYamlName(path))),
+  );
+  return { configFile, paths, lines: lines.flat() };
 }
 
+const isYamlName = (path: string): boolean => /\.ya?ml$/u.test(path);
+
 /** Reads the lines that are no comments. Empty when the file cannot be read. */
-export async function readLines(host: HostFiles, path: string): Promise<readonly Line[]> {
-  const lines = (await host.read(path).then(textOfFile, () => '')).split('\n');
+export async function readLines(
+  host: HostFiles,
+  path: string,
+  isYaml = isYamlName(path),
+): Promise<readonly Line[]> {
+  const lines = (await host.read(path).then(isYaml ? textOfYaml : textOfHostFile, () => '')).split('\n');
   return lines.flatMap((text, index) => (/^\s*[#;]/u.test(text) ? [] : { path, number: index + 1, text }));
 }
 

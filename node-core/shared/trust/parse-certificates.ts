@@ -1,8 +1,8 @@
 import type { X509Certificate } from 'node:crypto';
 import { loadCrypto } from '../lazy-builtins.js';
-import { textOfFile } from '../text-file.js';
 
-const certificateBlock = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/gu;
+/** Go finds a block only at the start of a line, so a byte-order mark hides the first block. */
+const certificateBlock = /^-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/gmu;
 
 export function parseCertificate(block: string): X509Certificate | undefined {
   try {
@@ -12,8 +12,8 @@ export function parseCertificate(block: string): X509Certificate | undefined {
   }
 }
 
-/** Parses a PEM text in any encoding. The holder's own certificate comes first. Empty if a certificate is damaged. */
+/** Parses a PEM text. The holder's own certificate comes first. Empty if a certificate is damaged. */
 export function listCertificates(pem: Buffer | string): readonly X509Certificate[] {
-  const parsed = (textOfFile(Buffer.from(pem)).match(certificateBlock) ?? []).map(parseCertificate);
+  const parsed = (String(pem).match(certificateBlock) ?? []).map(parseCertificate);
   return parsed.every((each) => each !== undefined) ? parsed : [];
 }

@@ -41,7 +41,9 @@ async function readFirstLine({ stdin, signal }: CommandIo): Promise<string> {
     throw new UsageError('stdin has no password; pipe one in, or run the command on a terminal');
   }
   if (/[\0\ufffd]/u.test(line)) {
-    throw new UsageError('the password on stdin is not UTF-8 text; convert it, or type it on a terminal');
+    throw new UsageError(
+      'the password on stdin is not UTF-8 text, but perhaps UTF-16; convert it with iconv, or type it on a terminal',
+    );
   }
   return line;
 }

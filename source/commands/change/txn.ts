@@ -1,5 +1,6 @@
 import { addAbortSignal } from 'node:stream';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { EncodingError } from '../../../node-core/shared/text-file.js';
 import type { TxnResponse } from '../../../proto/generated/etcdserverpb.js';
 import { draftTxn, hasWrites } from '../../actions/keys/txn-plan.js';
 import { maskText } from '../../base/credentials/mask-text.js';
@@ -98,6 +99,9 @@ async function readRequest(client: EtcdClient, { flags, io }: Invocation) {
       requireOperations: (count) => requireOperations(client, count, io.signal),
     });
   } catch (error) {
+    if (error instanceof EncodingError) {
+      throw new UsageError(`the transaction cannot be read: ${error.message}`);
+    }
     if (!(error instanceof RequestTextError)) {
       throw error;
     }

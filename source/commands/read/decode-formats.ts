@@ -2,7 +2,7 @@
 
 import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
-import { hasByteOrderMark, textOfFile } from '../../../node-core/shared/text-file.js';
+import { findMarkedEncoding, textOfFile } from '../../../node-core/shared/text-file.js';
 import { gunzipIfCompressed } from '../../base/bytes/gzip.js';
 import { describeValue, type KubeValue } from '../../kubernetes/codec/describe.js';
 import { recognizeValue } from '../../kubernetes/codec/formats/recognize.js';
@@ -46,7 +46,8 @@ function unpackInput(bytes: Buffer, mayHaveLineFeed = bytes.at(-1) === 0x0a): Bu
  * @throws Error when the value was binary, because its bytes are lost.
  */
 export function withoutByteOrderMark(bytes: Buffer): Buffer {
-  const text = hasByteOrderMark(bytes) ? textOfFile(bytes) : '';
+  const encoding = findMarkedEncoding(bytes);
+  const text = encoding === undefined ? '' : textOfFile(bytes, new TextDecoder(encoding));
   if (text.startsWith('k8s\0')) {
     throw new ExpectedError(
       'it was saved as text, which destroyed its bytes (> in Windows PowerShell does that); save it again with cmd, or on the master',

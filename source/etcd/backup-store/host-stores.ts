@@ -3,6 +3,7 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { isTrue } from '../../../node-core/shared/go-boolean.js';
 import { shellWord } from '../../../node-core/shared/shell-word.js';
+import { textOfUserFile } from '../../../node-core/shared/text-file.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { HostFiles } from '../../host/host-files.js';
 import type { Variables } from '../../host/shell-words.js';
@@ -10,7 +11,7 @@ import { listManagers } from '../connect/discovery/kops/managers.js';
 import { ignoreMissing } from '../connect/discovery/optional-files.js';
 import { type RancherFlags, readRancherFlags } from '../connect/discovery/rancher-flags.js';
 import type { StaticPod } from '../connect/discovery/static-pod.js';
-import { readNamedText } from '../connect/pem-files.js';
+import { readNamedFile } from '../connect/pem-files.js';
 import type { Distribution } from '../distributions/distribution.js';
 import type { StoreSettings } from '../s3/bucket.js';
 import { formatS3Url, parseS3Url, type S3Location, toDirectoryPrefix } from '../s3/location.js';
@@ -227,7 +228,7 @@ async function readAuthorities(host: HostFiles, setting: string, source: string)
       if (decoded.includes('-----BEGIN')) {
         return decoded;
       }
-      const reading = readNamedText({ value, source: name }, 'CA file', host.read);
+      const reading = readNamedFile({ value, source: name }, 'CA file', host.read, textOfUserFile);
       // A relative path may exist in the service's directory.
       const text = await (value.startsWith('/') ? ignoreMissing(reading) : reading);
       if (text === undefined) {

@@ -2,6 +2,7 @@
 
 import { parseGoDuration } from '../../../node-core/shared/duration.js';
 import { parseGoBoolean } from '../../../node-core/shared/go-boolean.js';
+import { textOfUserFile } from '../../../node-core/shared/text-file.js';
 import { ConnectionError } from './connection-error.js';
 import { formatEndpointUrl, parseEndpointUrl, parseSocketUrl } from './endpoint.js';
 import {
@@ -14,7 +15,7 @@ import {
   type Setting,
 } from './flags.js';
 import type { ConnectOptions, TlsOptions, UserCredentials } from './options.js';
-import { type ReadFile, readAuthorities, readClientCertificate, readNamedText } from './pem-files.js';
+import { type ReadFile, readAuthorities, readClientCertificate, readNamedFile } from './pem-files.js';
 
 export interface ConnectionInputs {
   readonly flags: GivenFlags;
@@ -223,10 +224,12 @@ async function readPassword(inputs: ConnectionInputs, read: Read): Promise<Setti
   if (password?.level === 'flag') {
     throw new ConnectionError('--password and --password-file are both given: keep one of them.');
   }
-  const [line = ''] = (await readNamedText(file, 'password file', inputs.readFile)).split('\n');
+  const [line = ''] = (await readNamedFile(file, 'password file', inputs.readFile, textOfUserFile)).split(
+    '\n',
+  );
   if (line.includes('\uFFFD')) {
     throw new ConnectionError(
-      `password file ${file.value} (${file.source}) is neither UTF-8 nor UTF-16: save it as UTF-8.`,
+      `password file ${file.value} (${file.source}) is not valid UTF-8: save it as UTF-8.`,
     );
   }
   return { ...file, value: line };

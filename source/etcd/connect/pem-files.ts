@@ -2,7 +2,7 @@ import type { KeyObject, X509Certificate } from 'node:crypto';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { loadCrypto } from '../../../node-core/shared/lazy-builtins.js';
-import { plainPem, textOfFile } from '../../../node-core/shared/text-file.js';
+import { EncodingError, findMarkedEncoding, pemOfFile } from '../../../node-core/shared/text-file.js';
 import { listCertificates } from '../../../node-core/shared/trust/parse-certificates.js';
 import { formatDay } from '../../base/text/quantities.js';
 import { type ClockEvidence, describeClock, judgeClock } from '../../host/clock/judge-clock.js';
@@ -23,27 +23,22 @@ export interface NamedFile extends Pick<Setting, 'value' | 'source'> {
 /** Rejects as `fs.readFile` does, with an error whose `code` says why. */
 export type ReadFile = (path: string) => Promise<Buffer>;
 
-/** Reads a file that a flag, a saved context or a file of the host names. @throws ConnectionError */
-export async function readNamedFile(setting: NamedFile, what: string, readFile: ReadFile): Promise<Buffer> {
+/** Reads and decodes a file that a flag, a saved context or a file of the host names. @throws ConnectionError */
+export async function readNamedFile<Content>(
+  setting: NamedFile,
+  what: string,
+  readFile: ReadFile,
+  decode: (bytes: Buffer) => Content,
+): Promise<Content> {
   if (setting.value === '') {
     throw new ConnectionError(`${setting.source} is empty: give the path of the ${what}.`);
   }
   try {
-    return await readFile(setting.value);
+    return decode(await readFile(setting.value));
   } catch (error) {
     const { text, fault } = describeReadError(error);
     throw new ConnectionError(`${what} ${setting.value} (${setting.source}) ${text}`, fault);
   }
-}
-
-/** Reads a text file in UTF-8 or UTF-16. @throws ConnectionError */
-export async function readNamedText(setting: NamedFile, what: string, readFile: ReadFile): Promise<string> {
-  return textOfFile(await readNamedFile(setting, what, readFile));
-}
-
-/** @throws ConnectionError */
-async function readNamedPem(setting: NamedFile, what: string, readFile: ReadFile): Promise<Buffer> {
-  return plainPem(await readNamedFile(setting, what, readFile));
 }
 
 /** The reason that a file cannot be read, as the end of a sentence that names the file. */
@@ -51,6 +46,9 @@ export function describeReadError(error: unknown): {
   readonly text: string;
   readonly fault: ConnectionFault;
 } {
+  if (error instanceof EncodingError) {
+    return { text: `cannot be read: ${error.message}.`, fault: 'other' };
+  }
   const code = errorCode(error) ?? '';
   switch (code) {
     case 'ENOENT':
@@ -74,7 +72,7 @@ export async function readAuthorities(
   readFile: ReadFile,
   nowMs: number,
 ): Promise<Buffer> {
-  const bytes = await readNamedPem(setting, 'CA file', readFile);
+  const bytes = await readNamedFile(setting, 'CA file', readFile, pemOfFile);
   const certificates = parseCertificates(bytes, setting, 'CA file');
   if (certificates.every((certificate) => isExpired(certificate, nowMs))) {
     throw new ConnectionError(
@@ -92,8 +90,8 @@ export async function readClientCertificate(
   readFile: ReadFile,
   nowMs: number,
 ): Promise<{ readonly certificate: Buffer; readonly key: Buffer }> {
-  const certificate = await readNamedPem(certificateSetting, 'client certificate', readFile);
-  const key = await readNamedPem(keySetting, 'private key', readFile);
+  const certificate = await readNamedFile(certificateSetting, 'client certificate', readFile, pemOfFile);
+  const key = await readNamedFile(keySetting, 'private key', readFile, pemOfFile);
   const [leaf] = parseCertificates(certificate, certificateSetting, 'client certificate');
   if (!leaf.checkPrivateKey(parsePrivateKey(key, keySetting))) {
     throw new ConnectionError(
@@ -143,8 +141,12 @@ export function parseCertificates(
   if (first !== undefined) {
     return [first, ...others];
   }
+  const where = `${what} ${setting.value} (${setting.source})`;
+  const encoding = findMarkedEncoding(bytes);
   throw new ConnectionError(
-    `${what} ${setting.value} (${setting.source}) holds no PEM certificate: give a file with -----BEGIN CERTIFICATE----- in it.`,
+    encoding === undefined
+      ? `${where} holds no PEM certificate: give a file with -----BEGIN CERTIFICATE----- in it.`
+      : `${where} is in ${encoding} with a byte-order mark, which etcd cannot read: save it as UTF-8 without the mark.`,
   );
 }
 

@@ -1,7 +1,7 @@
 import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { errorMessage } from '../../../node-core/shared/error-message.js';
-import { textOfFile } from '../../../node-core/shared/text-file.js';
+import { EncodingError, textOfUserFile } from '../../../node-core/shared/text-file.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { S3Error } from './s3-error.js';
 
@@ -12,14 +12,12 @@ import { S3Error } from './s3-error.js';
  */
 export async function readSettingsFile(path: string, setting: string, signal: AbortSignal): Promise<string> {
   try {
-    return textOfFile(await readBoundedFile(path, smallFileBytesMax, signal));
+    return textOfUserFile(await readBoundedFile(path, smallFileBytesMax, signal));
   } catch (error) {
     signal.throwIfAborted();
     const code = errorCode(error);
     const reason = code === 'ENOENT' ? 'it does not exist' : errorMessage(error);
-    throw new S3Error(
-      safeText(`${path} (${setting}) cannot be read: ${reason}; check the path and its owner.`),
-      code,
-    );
+    const advice = error instanceof EncodingError ? '' : '; check the path and its owner';
+    throw new S3Error(safeText(`${path} (${setting}) cannot be read: ${reason}${advice}.`), code);
   }
 }

@@ -1,5 +1,4 @@
 import { isIP } from 'node:net';
-import { plainPem } from '../../../node-core/shared/text-file.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { BucketOptions, SettingNames, StoreSettings } from './bucket.js';
 import type { Profile } from './profile.js';
@@ -85,7 +84,7 @@ async function readAuthorities(path: string, signal: AbortSignal): Promise<strin
       `${safeText(path)} holds no PEM certificate: name the CA of the S3 server in AWS_CA_BUNDLE.`,
     );
   }
-  return plainPem(Buffer.from(text)).toString();
+  return text;
 }
 
 /** Providers that want the bucket in the host's name. Private servers seldom have the DNS records for that. */

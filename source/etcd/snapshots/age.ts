@@ -2,7 +2,7 @@
 
 import type { Stanza } from 'age-encryption';
 import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
-import { textOfFile } from '../../../node-core/shared/text-file.js';
+import { textOfUserFile } from '../../../node-core/shared/text-file.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { ArchiveError, DamagedFileError } from './errors.js';
 import { reasonOf } from './snapshot-file.js';
@@ -293,11 +293,13 @@ async function readKeyLines(
   path: string,
   signal: AbortSignal | undefined,
 ): Promise<readonly { readonly text: string; readonly place: string }[]> {
-  const bytes = await readBoundedFile(path, smallFileBytesMax, signal).catch((error: unknown) => {
-    signal?.throwIfAborted();
-    throw new ArchiveError(`${label} cannot be read: ${safeText(reasonOf(error))}.`);
-  });
-  const lines = textOfFile(bytes)
+  const content = await readBoundedFile(path, smallFileBytesMax, signal)
+    .then(textOfUserFile)
+    .catch((error: unknown) => {
+      signal?.throwIfAborted();
+      throw new ArchiveError(`${label} cannot be read: ${safeText(reasonOf(error))}.`);
+    });
+  const lines = content
     .split('\n')
     .map((line, index) => ({ text: line.trim(), place: `${label}, line ${index + 1},` }))
     .filter(({ text }) => text !== '' && !text.startsWith('#'));

@@ -1,4 +1,5 @@
 import { getHeapStatistics } from 'node:v8';
+import { refuseUtf16 } from '../../../node-core/shared/text-file.js';
 import type { TxnRequest } from '../../../proto/generated/etcdserverpb.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import { formatNumber } from '../../base/text/quantities.js';
@@ -24,6 +25,7 @@ interface TxnReader {
  * Reads etcdctl's text of a transaction: comparisons, requests on success, and requests on failure. An empty
  * line ends each part. Nothing after the third part is awaited.
  * @throws RequestTextError; its message is `EOF` if the input ends early.
+ * @throws EncodingError for UTF-16
  */
 export async function readTxn(
   input: AsyncIterable<Uint8Array>,
@@ -71,6 +73,9 @@ async function* readLines(input: AsyncIterable<Uint8Array>): AsyncGenerator<Byte
   let rest = '';
   let size = 0;
   for await (const chunk of input) {
+    if (size === 0) {
+      refuseUtf16(chunk);
+    }
     size += chunk.length;
     if (size > inputBytesMax) {
       throw new RequestTextError('the transaction is larger than 64 MiB');

@@ -1,4 +1,4 @@
-import { textOfFile } from '../../../node-core/shared/text-file.js';
+import { textOfYaml } from '../../../node-core/shared/text-file.js';
 import { oncePerRun } from '../../base/current-run.js';
 import type { HostFiles } from '../host-files.js';
 import type { YamlValue } from './yaml-value.js';
@@ -18,7 +18,7 @@ export interface YamlFile {
 /** Reads and parses a file. The parser is loaded only if the file contains `word`. */
 export async function loadYamlFile(host: HostFiles, path: string, word = ''): Promise<YamlFile> {
   const file = await host.read(path).then(
-    (bytes): YamlFile => ({ path, text: textOfFile(bytes), document: null }),
+    (bytes): YamlFile => ({ path, text: textOfYaml(bytes), document: null }),
     (readError: unknown): YamlFile => ({ path, text: '', document: null, readError }),
   );
   return file.text === '' || !file.text.includes(word) ? file : parseOnce(file);

@@ -1,9 +1,10 @@
 import { open, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
+import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { makeDirectory } from '../../../node-core/shared/make-directory.js';
-import { textOfFile } from '../../../node-core/shared/text-file.js';
+import { textOfUserFile } from '../../../node-core/shared/text-file.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { defaultSettings, type Settings } from '../ui/settings.js';
 import { type LoadedSettings, parseSettings } from './settings-text.js';
@@ -24,7 +25,7 @@ export function settingsPath(
 /** The most that is read. No settings file is longer. */
 const bytesMax = 65_536;
 
-const codeOf = (error: unknown): string => errorCode(error) ?? String(error);
+const codeOf = (error: unknown): string => errorCode(error) ?? errorMessage(error);
 
 const missing = ['ENOENT', 'ENOTDIR'];
 
@@ -36,7 +37,7 @@ async function readText(file: string): Promise<string> {
   const handle = await open(file);
   try {
     const { buffer, bytesRead } = await handle.read(Buffer.alloc(bytesMax), 0, bytesMax, 0);
-    return textOfFile(buffer.subarray(0, bytesRead));
+    return textOfUserFile(buffer.subarray(0, bytesRead));
   } finally {
     await handle.close();
   }

@@ -1,5 +1,6 @@
 /** Finds the EncryptionConfiguration of this host's API server. */
 
+import { textOfYaml } from '../../../node-core/shared/text-file.js';
 import { ConnectionError } from '../../etcd/connect/connection-error.js';
 import { type ApiServer, findApiServer } from '../../etcd/connect/discovery/api-server.js';
 import { ignoreMissing, ignoreUnreadable } from '../../etcd/connect/discovery/optional-files.js';
@@ -7,7 +8,7 @@ import { readK0sApiServer } from '../../etcd/connect/discovery/places/k0s.js';
 import { listRevisions } from '../../etcd/connect/discovery/places/openshift.js';
 import { readSnapApiServer } from '../../etcd/connect/discovery/places/snap.js';
 import { readRancherFlags } from '../../etcd/connect/discovery/rancher-flags.js';
-import { readNamedText } from '../../etcd/connect/pem-files.js';
+import { readNamedFile } from '../../etcd/connect/pem-files.js';
 import type { HostFiles } from '../../host/host-files.js';
 import { type HostPath, sameOnHost } from '../../host/host-path.js';
 import type { KeyringOrigin } from './keyring.js';
@@ -78,9 +79,9 @@ async function readConfiguration(
   hostPath: HostPath,
 ): Promise<FoundConfiguration> {
   const file = { value: path, source: "this host's API server" };
-  const text = await ignoreMissing(readNamedText(file, 'EncryptionConfiguration', host.read)).catch(
-    keepConnectionError,
-  );
+  const text = await ignoreMissing(
+    readNamedFile(file, 'EncryptionConfiguration', host.read, textOfYaml),
+  ).catch(keepConnectionError);
   if (text === undefined) {
     const problem = `${path}, which this host's API server names, does not exist: give --${flag} FILE`;
     return { origin: { kind: 'unreadable', path, fault: 'missing', problem } };

@@ -1,7 +1,8 @@
 import { readBoundedFile } from '../../../node-core/shared/bounded-read.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { textOfUserFile, textOfYaml } from '../../../node-core/shared/text-file.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { readNamedText } from '../../etcd/connect/pem-files.js';
+import { readNamedFile } from '../../etcd/connect/pem-files.js';
 import { fileBytesMax } from '../../host/host-files.js';
 import { ConfigurationError, parseConfiguration } from './configuration.js';
 
@@ -23,9 +24,9 @@ export async function readGivenKeys(
   }
   const path = safeText(file);
   const source = kind === 'token' ? '--token-file' : '--encryption-provider-config';
-  const text = await readNamedText({ value: path, source }, 'file', () =>
-    readBoundedFile(file, fileBytesMax, signal),
-  );
+  const decode = kind === 'token' ? textOfUserFile : textOfYaml;
+  const read = () => readBoundedFile(file, fileBytesMax, signal);
+  const text = await readNamedFile({ value: path, source }, 'file', read, decode);
   const problem = kind === 'token' ? checkToken(text) : checkConfiguration(text);
   if (problem !== undefined) {
     throw new ExpectedError(`file ${path} (${source}) ${problem}.`);

@@ -353,7 +353,7 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
     const listKvs = (text: string) =>
       (JSON.parse(text) as { kvs: object[] }).kvs.map((kv) => ({ value: '', ...kv }));
     assert.deepEqual(listKvs(await readFile(file('all.json'), 'utf8')), listKvs(theirs));
-    await writeFile(file('etcdctl.json'), Buffer.from(`\ufeff${theirs}\r\n`, 'utf16le'));
+    await writeFile(file('etcdctl.json'), `\ufeff${theirs}\r\n`);
     await writeFile(file('get.json'), (await stage.run('get  --prefix -w json')).stdout);
     for (const name of ['all.json', 'etcdctl.json', 'get.json']) {
       await stage.reset({ '/a': '1', '/a/x': 'old', '/kept': 'k' });

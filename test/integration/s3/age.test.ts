@@ -104,9 +104,11 @@ test('key files are read as people have them, and no message quotes a key', asyn
     return one.path;
   };
   const windows = `\uFEFF${one.text}\n${other.text}`.replaceAll('\n', '\r\n');
-  for (const content of [windows, Buffer.from(windows, 'utf16le')]) {
-    assert.deepEqual(await readIdentities(fileWith(content)), [one.identity, other.identity]);
-  }
+  assert.deepEqual(await readIdentities(fileWith(windows)), [one.identity, other.identity]);
+  await assert.rejects(
+    readIdentities(fileWith(Buffer.from(windows, 'utf16le'))),
+    /is in UTF-16; convert it/u,
+  );
   assert.deepEqual(await readRecipients(one.recipient), [one.recipient]);
   assert.deepEqual(await readRecipients(fileWith(`# team\r\n${one.recipient}\r\n\r\n${other.recipient}`)), [
     one.recipient,

@@ -99,7 +99,7 @@ function fileError(code: string): Error {
 }
 
 /** A host that has only these files. */
-export function hostWith(files: Readonly<Record<string, string>>): HostFiles {
+export function hostWith(files: Readonly<Record<string, string | Buffer>>): HostFiles {
   const names = (directory: string) => [
     ...new Set(
       Object.keys(files)

@@ -70,19 +70,13 @@ test("etcdctl's omitted value is empty, and its lease keeps 64 bits", async () =
   assert.deepEqual(puts[1], { key: 'b', value: Buffer.alloc(0), lease: 7587869753541234567n });
 });
 
-test('a replacement character that the file really has is kept, and broken UTF-16 is refused', async () => {
+test('a replacement character that the file really has is kept, and UTF-16 is refused by name', async () => {
   const text = `\ufeff${ofGet('{"key":"b","value":"ü\ufffd"}')}`;
-  for (const bytes of [
-    Buffer.from(text),
-    Buffer.from(text, 'utf16le'),
-    Buffer.from(text, 'utf16le').swap16(),
-  ]) {
-    assert.deepEqual((await readPuts(bytes))[1]?.value, Buffer.from('ü\ufffd'));
+  assert.deepEqual((await readPuts(Buffer.from(text)))[1]?.value, Buffer.from('ü\ufffd'));
+  for (const bytes of [Buffer.from(text, 'utf16le'), Buffer.from(text, 'utf16le').swap16()]) {
+    await assert.rejects(() => parseKeyFile(bytes), /is in UTF-16; convert it.*iconv/u);
   }
-  await assert.rejects(
-    () => parseKeyFile(Buffer.from(text.replace('ü', '\ud800'), 'utf16le')),
-    /line 3 is not valid UTF-16/u,
-  );
+  await assert.rejects(() => parseKeyFile(Buffer.from(text.slice(1), 'utf16le')), /NUL bytes, like UTF-16/u);
 });
 
 test('the reader accepts a mutated text exactly if JSON.parse does', () => {

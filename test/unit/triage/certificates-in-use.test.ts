@@ -57,7 +57,10 @@ const master = {
 };
 
 /** Returns `remark` for each remark, and the code and the commands of each problem. */
-async function judge(change: Files, base: Files = master): Promise<readonly string[]> {
+async function judge(
+  change: Readonly<Record<string, string | Buffer>>,
+  base: Files = master,
+): Promise<readonly string[]> {
   const [files, nowMs] = [{ ...base, ...change }, Date.now()];
   const found = await discover({
     host: hostWith(files),
@@ -70,7 +73,8 @@ async function judge(change: Files, base: Files = master): Promise<readonly stri
     host: { ...hostOf(), etcd: found.etcd },
     certificateFiles: { ...found.files, readAtMs: nowMs },
   });
-  const kubernetes = await lookAtFake(kubernetesWith([], { files, apiServers: [] }), nowMs);
+  const texts = Object.fromEntries(Object.entries(files).map(([path, content]) => [path, String(content)]));
+  const kubernetes = await lookAtFake(kubernetesWith([], { files: texts, apiServers: [] }), nowMs);
   assert.equal(findClockProblem(etcd, kubernetes), undefined);
   return [...runRule(certificateFilesRule, etcd), ...runRule(hostCertificatesRule, kubernetes)]
     .filter((each) => isRemark(each) || isProblem(each.severity))
@@ -140,4 +144,18 @@ test('a pair that no client is known to use need not work for clients', async ()
   const naming = unit(`Environment=ETCDCTL_CERT=${pki}/etcd/client.crt ETCDCTL_KEY=${pki}/etcd/client.key`);
   assert.match(String(await judge(pair('etcd/client', past), naming)), /^certificate-file-expired/u);
   assert.deepEqual(await judge({ [`${pki}/etcd/server.key`]: ca.key }), ['certificate-file-unusable']);
+});
+
+test('a certificate that etcd refuses for its encoding is unusable, and line ends do not matter', async () => {
+  const path = `${pki}/etcd/server.crt`;
+  const files: Files = master;
+  const pem = files[path] ?? '';
+  for (const refused of [
+    Buffer.from(`\uFEFF${pem}`, 'utf16le'),
+    Buffer.from(pem, 'utf16le'),
+    Buffer.from(`\uFEFF${pem}`),
+  ]) {
+    assert.deepEqual(await judge({ [path]: refused }), ['certificate-file-unusable']);
+  }
+  assert.deepEqual(await judge({ [path]: pem.replaceAll('\n', '\r\n') }), []);
 });

@@ -229,7 +229,7 @@ async function writeManifest(
   const staged = join(directory, basename(path));
   const stored = await readText(host, path);
   // A file in UTF-16 becomes UTF-8. The end of an invalid file may have been cut off.
-  const original = textOfFile(Buffer.from(stored)) === change.text && !stored.includes('\0') ? stored : '';
+  const original = textOfFile(Buffer.from(stored)) === change.text ? stored : '';
   const content = keepLineEnds(change.isRebuilt ? `${original}\n` : original, text);
   const edits = listSedArguments(change.text, text)?.map((script) =>
     /^[^\n]*\r\n/u.test(original) && script.includes('\\') ? `${script}\\r` : script,

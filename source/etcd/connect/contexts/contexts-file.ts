@@ -7,7 +7,7 @@ import { readBoundedFile, smallFileBytesMax } from '../../../../node-core/shared
 import { errorCode } from '../../../../node-core/shared/disk-error.js';
 import { errorMessage } from '../../../../node-core/shared/error-message.js';
 import { makeDirectory } from '../../../../node-core/shared/make-directory.js';
-import { textOfFile } from '../../../../node-core/shared/text-file.js';
+import { EncodingError, textOfUserFile } from '../../../../node-core/shared/text-file.js';
 import { writeFileAtomically } from '../../../base/files/write-atomically.js';
 import { ConnectionError } from '../connection-error.js';
 import type { Environment } from '../flags.js';
@@ -27,7 +27,7 @@ export function contextsPath(environment: Environment, home: string): string {
  */
 export async function readContexts(path: string): Promise<SavedContexts> {
   try {
-    return parseContexts(textOfFile(await readBoundedFile(path, smallFileBytesMax)), path);
+    return parseContexts(textOfUserFile(await readBoundedFile(path, smallFileBytesMax)), path);
   } catch (error) {
     if (errorCode(error) === 'ENOENT') {
       return noContexts;
@@ -104,6 +104,9 @@ async function takeLock(path: string, attempts: number): Promise<void> {
 }
 
 function explainFileError(error: unknown, what: string): unknown {
+  if (error instanceof EncodingError) {
+    return new ConnectionError(`${what}: ${error.message}.`);
+  }
   const code = errorCode(error);
   if (code === 'EFBIG' || code === 'ENXIO') {
     return new ConnectionError(`${what} (${errorMessage(error)}): move it away.`);

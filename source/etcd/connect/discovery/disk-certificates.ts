@@ -58,7 +58,7 @@ export async function readDiskCertificates(candidate: Candidate, host: HostFiles
     const file = { value: path, source: candidate.source };
     const read = await dropIfUnread(() =>
       catchFailure(
-        readNamedFile(file, 'certificate', host.read).then((bytes) =>
+        readNamedFile(file, 'certificate', host.read, (bytes) => bytes).then((bytes) =>
           parseCertificates(bytes, file, 'certificate'),
         ),
       ),

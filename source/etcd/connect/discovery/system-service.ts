@@ -93,8 +93,10 @@ async function readService(
   }
   const { unit, dropIns, variables, argv } = await loadUnit(host, name, text, read);
   const container = isContainerRun(argv) ? parseContainerRun(argv) : undefined;
+  // Unlike systemd, Docker skips a byte-order mark in a file of variables.
+  const readAsDocker = async (file: string) => (await read(file))?.replace(/^\uFEFF/u, '');
   const inContainer = container && [
-    ...(await readVariables(container.environmentFiles, read)),
+    ...(await readVariables(container.environmentFiles, readAsDocker)),
     ...container.variables,
   ];
   const call = findCall(program, argv, new Map(inContainer ?? variables));

@@ -6,7 +6,7 @@ import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { readBoundedFile } from '../../../../node-core/shared/bounded-read.js';
-import { exactTextOfFile, hasByteOrderMark } from '../../../../node-core/shared/text-file.js';
+import { exactUtf8OfFile, findMarkedEncoding, textOfFile } from '../../../../node-core/shared/text-file.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { byteSize } from '../../../base/text/quantities.js';
 import { explainTemporaryFailure, makeTemporaryDirectory } from '../../../etcd/files/temporary-directory.js';
@@ -26,9 +26,9 @@ function withLineEnd(text: Uint8Array): Uint8Array {
 }
 
 function restoreLineEnd(saved: Uint8Array, before: Uint8Array): Uint8Array {
-  // Some editors on Windows add a byte order mark, and save in UTF-16.
-  const isMarked = hasByteOrderMark(saved) && !hasByteOrderMark(before);
-  const edited = isMarked ? Buffer.from(exactTextOfFile(saved)) : saved;
+  // Some editors on Windows add a byte order mark and their line ends.
+  const isMarked = findMarkedEncoding(saved) !== undefined && findMarkedEncoding(before) === undefined;
+  const edited = isMarked ? Buffer.from(textOfFile(exactUtf8OfFile(saved))) : saved;
   const isAdded = !endsLine(before) && edited.at(-1) === lineFeed;
   return isAdded ? edited.subarray(0, -1) : edited;
 }

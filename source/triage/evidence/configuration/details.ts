@@ -123,6 +123,7 @@ export type KeyName = Omit<IgnoredKey, 'value'>;
 export type DirectoryMistake =
   | { readonly kind: 'key'; readonly key: KeyName }
   | { readonly kind: 'comment'; readonly comment: string }
+  | { readonly kind: 'byte-order-mark'; readonly path: string }
   | { readonly kind: 'variable'; readonly real: string };
 
 export type NetworkDetails =

@@ -110,18 +110,17 @@ test('each setting comes from the variables, a chosen profile, the host, or the 
   }
 });
 
-test('files that Windows saved give the same settings', async (t) => {
+test('a byte-order mark and CRLF give the same settings, and UTF-16 is refused by name', async (t) => {
   const variables = { AWS_PROFILE: 'ceph' };
-  for (const encoding of ['utf8', 'utf16le'] as const) {
+  const resolveSaved = (encoding: BufferEncoding) => {
     const saved = Object.entries(files).map(([name, text]) => [
       name,
       Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, encoding),
     ]);
-    assert.equal(
-      await resolve(t, { variables, files: Object.fromEntries(saved) }),
-      await resolve(t, { variables, files }),
-    );
-  }
+    return resolve(t, { variables, files: Object.fromEntries(saved) });
+  };
+  assert.equal(await resolveSaved('utf8'), await resolve(t, { variables, files }));
+  await assert.rejects(resolveSaved('utf16le'), /config file\) cannot be read: it is in UTF-16; convert it/u);
 });
 
 test('wrong settings are named, and no secret is', async (t) => {

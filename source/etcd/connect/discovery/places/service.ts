@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { textOfYaml } from '../../../../../node-core/shared/text-file.js';
 import { collectAll } from '../../../../base/collections.js';
 import { type HostFiles, hasAny, listNames, readText } from '../../../../host/host-files.js';
 import { sameOnHost } from '../../../../host/host-path.js';
@@ -12,12 +13,12 @@ import { parseEnvironmentFile, type Reader } from '../../../../host/systemd/envi
 import { listUnitFiles } from '../../../../host/systemd/read-unit.js';
 import { readUnitActivity } from '../../../../host/units.js';
 import { ConnectionError } from '../../connection-error.js';
-import { readNamedText } from '../../pem-files.js';
+import { readNamedFile } from '../../pem-files.js';
 import type { Candidate, DiscoveryPlace } from '../candidate.js';
 import { listUnitsOfEtcd } from '../component-units.js';
 import { createCandidate, type ServerContext } from '../etcd-server.js';
 import { findFirst, ignoreMissing, ignoreUnreadable } from '../optional-files.js';
-import { readYamlFile, withConfigurationFile } from '../settings-file.js';
+import { readHostText, readYamlFile, withConfigurationFile } from '../settings-file.js';
 import { findService, listServices, type SystemService } from '../system-service.js';
 import { findUsualClients } from '../usual-clients.js';
 
@@ -163,9 +164,11 @@ async function readConfigured(host: HostFiles, path: string, reader: Reader): Pr
   const file = { value: path, source };
   const evidence = `etcd's settings in ${path}`;
   const unit = path.startsWith('/var/snap/') ? 'snap.etcd.etcd' : await findUsualUnit(host);
-  const text = await readNamedText(file, 'file', host.read);
+  const text = await readNamedFile(file, 'file', host.read, textOfYaml);
   const isYaml = /\.ya?ml$/u.test(path) || (path.endsWith('.conf') && !/^\s*(export\s+)?ETCD_/mu.test(text));
-  const variables = isYaml ? new Map<string, string>() : parseEnvironmentFile(text, reader);
+  const variables = isYaml
+    ? new Map<string, string>()
+    : parseEnvironmentFile(await readHostText(host, file), reader);
   const settings = isYaml
     ? settingsFromConfiguration(await readYamlFile(host, file))
     : settingsFromVariables(variables);

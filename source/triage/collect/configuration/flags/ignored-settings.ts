@@ -144,7 +144,7 @@ export async function checkIgnoredDirectories(
 async function findFault(member: Member, flag: Flag): Promise<Fault | undefined> {
   const mistakes =
     member.sources.configFile === undefined
-      ? [...listComments(member, flag), ...listVariables(member, flag)]
+      ? [...listComments(member, flag), ...listMarked(member, flag), ...listVariables(member, flag)]
       : await listKeys(member, flag);
   const faults = await Promise.all(mistakes.map((mistake) => compareDirectories(member, flag, mistake)));
   return faults.find((fault) => fault !== undefined);
@@ -213,6 +213,23 @@ function listComments({ settings, sources }: Member, flag: Flag): readonly Mista
           details: { kind: 'comment', comment },
         },
       ];
+}
+
+/** systemd takes the byte-order mark of an environment file as a part of the first name, and ignores that line. */
+function listMarked({ settings, sources }: Member, flag: Flag): readonly Mistake[] {
+  const name = variableName(flag);
+  const marked = settings.has(flag) ? [] : sources.lines.filter(({ text }) => text.startsWith('\uFEFF'));
+  return marked.flatMap(({ path, number, text }) => {
+    const meant = parseEnvironmentFile(text.slice(1), 'systemd').get(name);
+    return meant === undefined
+      ? []
+      : {
+          meant,
+          title: `a byte-order mark hides the variable ${name}`,
+          place: `${name} in ${path}:${number}`,
+          details: { kind: 'byte-order-mark', path },
+        };
+  });
 }
 
 /** Lists variables that are misspelt, or that have `export`, which systemd does not accept. */

@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { formatList } from '../../../../base/text/format-list.js';
+import { safeText } from '../../../../base/text/safe-text.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
 import { parking } from '../../../../host/manifests/directory.js';
 import { message, setting } from '../../../../messages/message.js';
@@ -104,6 +105,8 @@ function describeDirectoryCorrection(mistake: DirectoryMistake): string {
       return describeKeyCorrection(mistake.key);
     case 'comment':
       return `move "${mistake.comment}" to a line of its own`;
+    case 'byte-order-mark':
+      return `save ${safeText(mistake.path)} without a byte-order mark`;
     case 'variable':
       return `begin that line with ${mistake.real}=`;
   }

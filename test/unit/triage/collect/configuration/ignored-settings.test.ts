@@ -118,6 +118,15 @@ test('a comment, export or a misspelt variable in an environment file hides the 
   }
 });
 
+test('a byte-order mark hides the first variable from systemd, and so the data', async (t) => {
+  const host = await createYamlHost(t, '');
+  await host.write({
+    '/etc/systemd/system/etcd.service': '[Service]\nEnvironmentFile=/etc/etcd.env\nExecStart=/usr/bin/etcd\n',
+    '/etc/etcd.env': '\uFEFFETCD_DATA_DIR=/srv/etcd\r\nETCD_ADVERTISE_CLIENT_URLS=http://192.0.2.1:2379\r\n',
+  });
+  await assertHidesData(host, '/etc/etcd.env:1');
+});
+
 test('a member that has always used the default directory gets only a remark, and two WALs get no start', async (t) => {
   const host = await createYamlHost(t, 'data-dir: /srv/etcd\nwal_dir: /mnt/wal');
   await host.write({ '/srv/etcd/member/wal/0.wal': '' });
