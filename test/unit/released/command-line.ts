@@ -1,4 +1,4 @@
-/** Gives the present parsers everything that a released help offered. No command runs. */
+/** Gives the present parsers everything that the last release's help offered. No command runs. */
 
 import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
@@ -55,16 +55,7 @@ async function checkPage(page: HelpPage): Promise<void> {
   }
 }
 
-/** The releases share most of their command lines, and parsing takes most of the time. */
-const acceptedLines = new Set<string>();
-
-async function parse(argv: readonly string[]): Promise<void> {
-  const line = JSON.stringify(argv);
-  if (!acceptedLines.has(line)) {
-    await parseCommandLine(argv, { stderr: new PassThrough() });
-    acceptedLines.add(line);
-  }
-}
+const parse = (argv: readonly string[]) => parseCommandLine(argv, { stderr: new PassThrough() });
 
 /** Lists the arguments of each etcdscope command in a shell line. */
 const listCommandLines = (line: string): readonly (readonly string[])[] =>

@@ -6,7 +6,7 @@ import type { Check } from './release.js';
 
 const rules = [...etcdRules, ...kubernetesRules, ...upgradeRules];
 
-/** The list of 0.4.0 was made from its manual, and has this heading. No release has reported such a code. */
+/** The list was made from the manual, and has this heading. No release has reported such a code. */
 const heading = 'kine';
 
 export const checkFindingCodes: Check = (release, file) => {
@@ -40,15 +40,12 @@ const listNames = (triage: Triage): readonly string[] => [
   ...triage.chain.map(({ link }) => `link ${link}`),
 ];
 
-/** The present output is the same for every release that it is compared with. */
-let presentTriage: Promise<string> | undefined;
-
 export const checkTriage: Check = async (release, file) => {
   const member = release.newMember;
   // A slow disk of the test machine is a warning or a critical finding.
-  presentTriage ??= release.makeHome().run(['triage', '--all', '-w', 'json', ...member], [0, 1, 2]);
+  const present = await release.makeHome().run(['triage', '--all', '-w', 'json', ...member], [0, 1, 2]);
   const released: Triage = JSON.parse(release.read(file));
-  const written = new Set(listNames(JSON.parse(await presentTriage)));
+  const written = new Set(listNames(JSON.parse(present)));
   assert.deepEqual(
     [...new Set(listNames(released))].filter((name) => !written.has(name)),
     [],

@@ -1,4 +1,4 @@
-/** Plays the procedures of the released guides as a script does, with `--yes`. The released guides never change. */
+/** Plays the procedures of the guides in docs/ as a script does, with `--yes`. */
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -33,7 +33,7 @@ async function startCluster(t: TestContext) {
 }
 
 // Each procedure has its own cluster, and mostly waits: for elections, and for the claim of another host's rescue.
-describe('the released guides', { concurrency: true }, () => {
+describe('the guides', { concurrency: true }, () => {
   test('backup.md: restore the cluster, with etcd stopped on all hosts', async (t) => {
     const { first, second, home, run, stop, listKeys } = await startCluster(t);
     const backup = join(home, 'backup.db');

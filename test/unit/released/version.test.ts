@@ -1,7 +1,7 @@
 /** Checks the steps that record a release, from CONTRIBUTING.md, "Compatibility". */
 
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
@@ -20,6 +20,15 @@ const compareVersions = new Intl.Collator('en', { numeric: true }).compare;
 test('the table of releases and the fixtures name the same commits', () => {
   const folders = readdirSync(join(root, 'test/fixtures/released')).filter((name) => name !== 'README.md');
   assert.deepEqual(releases.map(({ commit }) => commit.slice(0, 7)).sort(), folders.sort());
+});
+
+test('only the last release has the files of its interface', () => {
+  const last = releases.at(-1)?.commit.slice(0, 7);
+  const cwd = join(root, 'test/fixtures/released');
+  assert.deepEqual(
+    globSync('*/{help.txt,finding-codes.txt,triage.json}', { cwd }).sort(),
+    ['finding-codes.txt', 'help.txt', 'triage.json'].map((file) => `${last}/${file}`),
+  );
 });
 
 test('package.json has a higher version than every recorded release', () => {
