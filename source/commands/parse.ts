@@ -82,7 +82,7 @@ function readTokens(
   const findLong = (typed: string) => {
     const wanted = kebabCase(typed);
     return (
-      specs.findLast(({ name, formerName }) => name === wanted || formerName === wanted) ??
+      specs.findLast(({ name }) => name === wanted) ??
       specs.find(({ name, type }) => type === 'boolean' && `no-${name}` === wanted) ??
       findShort(typed)
     );

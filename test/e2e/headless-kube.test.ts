@@ -12,7 +12,7 @@ const node = (name: string, status: string): string =>
     status: { conditions: [{ type: 'Ready', status }] },
   });
 
-test('kube get --unhealthy and its former name --not-well list only objects with problems', async (t) => {
+test('kube get --unhealthy lists only objects with problems', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
@@ -22,10 +22,16 @@ test('kube get --unhealthy and its former name --not-well list only objects with
   await etcd.etcdctl('put', '/registry/minions/down', node('down', 'False'));
   const get = ['kube', 'get', 'nodes', '-o', 'name', `--endpoints=${etcd.endpoints.join()}`];
   assert.equal((await runProgram(get)).stdout, 'node/down\nnode/up\n');
-  for (const flag of ['--unhealthy', '--not-well']) {
-    assert.deepEqual(await runProgram([...get, flag]), { code: 0, stdout: 'node/down\n', stderr: '' }, flag);
-  }
+  assert.deepEqual(await runProgram([...get, '--unhealthy']), { code: 0, stdout: 'node/down\n', stderr: '' });
   const { stdout: help } = await runProgram(['kube', '--help']);
   assert.match(help, /--unhealthy /u);
-  assert.doesNotMatch(help, /not-well/u);
+});
+
+test('kube serve and kube logs refuse the flags that they would ignore', async () => {
+  for (const line of ['serve --namespace shop', 'logs web --backups /b', 'logs web --identity /k']) {
+    const argv = line.split(' ');
+    const { code, stderr } = await runProgram(['kube', ...argv, '--endpoints=unix:///no-such-socket']);
+    assert.equal(code, 64, stderr);
+    assert.ok(stderr.includes(`kube ${argv[0]} does not take ${argv.at(-2)}`), stderr);
+  }
 });

@@ -43,7 +43,6 @@ const getFlags: readonly FlagSpec[] = [
   {
     name: 'unhealthy',
     actions: ['get', 'watch'],
-    formerName: 'not-well',
     type: 'boolean',
     description:
       'only objects with problems: pods that crash or are pending, nodes that are not ready, missing replicas',
@@ -170,12 +169,11 @@ const describeForLogs = (flag: FlagSpec): FlagSpec => ({
   actionDescriptions: { logs: `only for a workload, which is read from etcd: ${flag.description}` },
 });
 
-/** Released versions accept the flags for backups with `kube logs`, so they stay. */
-const unusedByLogs = 'has no effect, because logs reads no backups';
-
 const ofObjects = 'the namespace of the objects (default "default")';
 
 const stateActions = ['get', 'describe', 'triage', 'storage', 'serve'];
+
+const backupActions = [...stateActions, 'watch', 'history', 'diff', 'rollback', 'undelete'];
 
 /** A file or a past time does not change. A revision can be the start of a log. */
 const adaptToWatch = (flag: FlagSpec): FlagSpec =>
@@ -242,10 +240,8 @@ const command: Command = {
           get: ofObjects,
           describe: ofObjects,
           logs: 'the namespace of the pod or workload (default "default")',
-          // Released versions accept the flag here, so it stays.
-          serve: 'has no effect, because serve offers all namespaces; give -n to kubectl',
         },
-        actions: ['get', 'describe', 'watch', 'logs', 'serve'],
+        actions: ['get', 'describe', 'watch', 'logs'],
       },
       ...getFlags,
       ...watchFlags,
@@ -278,14 +274,14 @@ const command: Command = {
       },
       {
         ...pastBackupsFlag,
+        actions: backupActions,
         actionDescriptions: {
-          logs: unusedByLogs,
           storage:
             'also check which encryption keys these backups need; the directory of snapshot save --dir is found automatically',
         },
       },
       adaptToWatch(fileFlag),
-      { ...identityFlag, actionDescriptions: { logs: unusedByLogs } },
+      { ...identityFlag, actions: backupActions },
       ...keyringFlags.map(describeForLogs),
       ...momentFlags.map(adaptToWatch),
       describeForLogs(registryFlag),

@@ -12,8 +12,6 @@ export interface FlagSpec {
   /** Without dashes, in etcdctl's spelling: `write-out`. */
   readonly name: FlagName;
   readonly short?: string;
-  /** The name in earlier releases. It is still accepted, but not shown. */
-  readonly formerName?: string;
   readonly type: 'string' | 'boolean';
   /**
    * The value's name in the help, such as `REVISION`. The shell completes the names that `program/completion`

@@ -237,7 +237,7 @@ export function printChanges(
 ): Promise<number> {
   const past = new CommandPast(storedClient, target, invocation.io);
   const tail = new Tail(invocation, options, past);
-  // Holes are records of the output, and released versions exit with code 0 after them.
+  // Holes are records of the output, so they do not change the exit code.
   return past.run(
     () => tail.run(target.file !== undefined),
     (code) => code,

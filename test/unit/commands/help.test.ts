@@ -22,14 +22,13 @@ test('each action has a page with its usage, an example, and only the flags that
   }
 });
 
-test('kube triage and kube storage offer no namespace, and kube serve says that it ignores one', async () => {
+test('kube triage, kube storage and kube serve offer no namespace', async () => {
   const kube = (await loadCommands()).find(({ name }) => name === 'kube');
   assert.ok(kube);
   const findFlag = (action: string) =>
     narrowToAction(kube, action).flags.find(({ name }) => name === 'namespace');
   const lacking = Object.keys(kube.actionSummaries ?? {}).filter((action) => findFlag(action) === undefined);
-  assert.deepEqual(lacking, ['triage', 'storage']);
-  assert.match(findFlag('serve')?.description ?? '', /^has no effect/u);
+  assert.deepEqual(lacking, ['triage', 'storage', 'serve']);
 });
 
 test('each command that reads a data directory takes --backups, which the warning of a salvage advises', async () => {

@@ -18,6 +18,9 @@ import type { Check } from './release.js';
 
 const dropInTables: Readonly<Record<string, CommandTable>> = { ctl: etcdctlTable, utl: etcdutlTable };
 
+/** The flags that an action no longer takes. Each has an upgrade step in the changelog. */
+const withdrawn: readonly string[] = ['kube serve --namespace'];
+
 export const checkHelp: Check = async (release, file) => {
   const pages = parseHelpPages(release.read(file));
   assert.ok(pages.length > 20, 'the pages were not recognized');
@@ -73,14 +76,17 @@ async function checkOwnCommand(page: HelpPage, command: Command): Promise<void> 
     await parse([...(page.name === '' ? [] : [page.name]), ...new Set([...flags, '--help'])]);
   }
   for (const { name, short, actions, variable } of page.flags) {
-    const flag = listFlags(command).findLast((each) => each.name === name || each.formerName === name);
+    const flag = listFlags(command).findLast((each) => each.name === name);
     assert.ok(flag, `--${name} is gone`);
     assert.ok(short === undefined || flag.short === short, `-${short} no longer means --${name}`);
     assert.ok(
       variable === undefined || flag.environment === variable,
       `${variable} no longer sets --${name}`,
     );
-    const lost = actions.filter((action) => flag.actions?.includes(action) === false);
+    const lost = actions.filter(
+      (action) =>
+        flag.actions?.includes(action) === false && !withdrawn.includes(`${page.name} ${action} --${name}`),
+    );
     assert.ok(lost.length === 0, `${lost} no longer takes --${name}`);
   }
 }
