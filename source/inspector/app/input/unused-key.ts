@@ -64,20 +64,9 @@ const summarize = ({ description }: { readonly description: string }): string =>
 /** With descriptions the text may take about this many rows. A longer text names only the panes. */
 const rowsMax = 2;
 
-/** The replacement for a shortcut from k9s, lazygit or an earlier release, by pane and shortcut. */
+/** The replacement for a shortcut from k9s or lazygit, by pane and shortcut. */
 const advice: Readonly<Record<string, ShortcutRefusal>> = {
   'keys d': [advise('delete', 'to delete the selection (shows a plan first)'), advise('y', 'for its value')],
-  'watch o': [advise('T', 'to go to the key in the tree')],
-  'watch r': [advise('B', 'to see what changes most')],
-  'keys a': [advise('m', 'to search below this directory, or A to search all keys')],
-  'keys n': [advise('N', 'to create a key')],
-  'keys R': [advise('M', 'to rename or move the selection')],
-  'value m': [advise('x', 'to show a masked value')],
-  'value y': [advise('Y', 'to copy the line'), advise('c', 'to copy the value')],
-  'watch f': [advise('*', 'to show only this key')],
-  'watch n': [advise('Q', 'to choose the routine changes that are not listed')],
-  'members a': [advise('N', 'to add a member')],
-  'members u': [advise('e', 'to change the peer URL')],
 };
 
 export const findAdvice = ({ ui }: AppState, press: KeyPress): ShortcutRefusal | undefined =>

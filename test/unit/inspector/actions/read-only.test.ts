@@ -21,9 +21,9 @@ const changes: Readonly<Record<string, readonly string[]>> = {
   'check-perf s': [],
   'delete-prefix /config/': [],
   'keys.new': ['/new', '1', ''],
-  'keys.copy': ['/copy'],
-  'keys.rename': ['/renamed'],
-  'keys.delete': [],
+  'selected.copy': ['/copy'],
+  'selected.rename': ['/renamed'],
+  'selected.delete': [],
   'keys.delete-marked': [],
   'keys.import': ['~/keys.json'],
   'value.delete': [],
@@ -156,9 +156,7 @@ test('every action and shortcut that changes the cluster is tried above, or name
     ...Object.values(panes).flatMap(({ bindings }) =>
       bindings.map(({ action, changes }) => ({ action, changes })),
     ),
-    ...subjectKinds.flatMap(({ actions }) =>
-      actions.map(({ action, aliases, changes }) => ({ action: aliases?.[0] ?? action, changes })),
-    ),
+    ...subjectKinds.flatMap(({ actions }) => actions),
   ].flatMap(({ action, changes }) => (changes === 'cluster' ? [action] : []));
   const actions = actionItems.flatMap(({ id, isChange }) => (isChange ? [id] : []));
   assert.deepEqual(
@@ -174,7 +172,7 @@ test('every action and shortcut that changes the cluster is tried above, or name
       // It needs an earlier change, and its plan opens the same dialog as the others.
       'actions.undo-change',
       // repair.test.ts tries them.
-      ...['repair', 'triage.repair'],
+      ...['repair', 'selected.repair'],
     ].toSorted(),
   );
 });

@@ -21,9 +21,8 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
   undelete: ['value.undo', 'actions.undo-change'],
   delete: ['members.remove', 'keys.delete-marked'],
   edit: ['members.update'],
-  tree: ['watch.reveal'],
   backup: ['overview.snapshot', 'triage.check-store'],
-  details: ['value.diff', 'watch.detail', 'objects.describe', 'triage.compare-data', 'keys.compare'],
+  details: ['value.diff', 'watch.detail', 'triage.compare-data', 'keys.compare'],
 };
 
 /** These keys move, open and leave. What that is depends on the pane. */

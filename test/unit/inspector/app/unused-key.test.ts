@@ -31,11 +31,9 @@ const paneKeys = [
 
 /** These keys name the key to press instead. screens/k9s-habits.test.ts covers the habits from k9s. */
 const advised: Partial<Record<PaneId, string[]>> = {
-  keys: [...'deanR'],
-  value: [...'mwy'],
+  keys: [...'de'],
+  value: ['w'],
   objects: ['e'],
-  watch: [...'orfn'],
-  members: [...'ua'],
 };
 
 const isHandled = (id: PaneId, key: string): boolean =>
@@ -77,16 +75,6 @@ describe('a key that does nothing', () => {
           const isNamed = text.includes(`${panes[other].name} (`);
           assert.ok(isNamed ? others.includes(other) : !isAlways, `${other}: ${text}`);
         }
-      }
-    }
-  });
-
-  test('names the key that has replaced it', () => {
-    const moved = { keys: ['nN', 'RM'], watch: ['nQ'], members: ['aN'] };
-    for (const [id, pairs] of Object.entries(moved)) {
-      for (const [old = '', now = ''] of pairs) {
-        const text = pressKeys(focusOn(readOnly, id as PaneId), old).state.ui.keyAdvice?.text ?? '';
-        assert.ok(text.startsWith(`Press ${now} `), `${old} in ${id}: ${text}`);
       }
     }
   });

@@ -33,7 +33,6 @@ test('a key that is gone stays with its directory, returns, and leaves when the 
     };
     assertRefused(stateOf(screen), [...':key /svc/z', 'return', 'delete'], /not read yet/u);
     await screen.type(':key /svc/lock/1\r');
-    assertRefused(stateOf(screen), ['4', ...':keys.delete', 'return'], /selection of Keys/u);
     await write(undefined);
     assert.match(screen.frame, /lock\/ +✖ gone.*\n.*❯ +1 +✖ gone/u);
     const gone = stateOf(screen);

@@ -152,7 +152,7 @@ test('the palette lists one name for an action, and runs the others when they ar
   );
   const { dialog } = pressKeys(start, 'M').state.actions;
   assert.equal(dialog?.kind, 'keys-form');
-  for (const name of ['rename', 'selected.rename', 'keys.rename']) {
+  for (const name of ['rename', 'selected.rename']) {
     assert.deepEqual(pressKeys(start, ...`:${name}`, 'return').state.actions.dialog, dialog, name);
   }
 });

@@ -97,9 +97,8 @@ function createSubjectCommand(
     description: action.description,
     keys: keyLabels(action),
     isChange: action.changes !== undefined,
-    needs: pane === 'objects' ? 'registry' : action.needs,
-    isListed: (state) =>
-      name === action.action ? pane !== undefined && (pane === state.ui.focus || !isShared(name)) : isPlain,
+    needs: action.needs,
+    isListed: (state) => isPlain || (pane !== undefined && (pane === state.ui.focus || !isShared(name))),
     isOffered: (state) =>
       (pane !== undefined || isPlain || isSelected(select(state))) &&
       action.isOffered?.(select(state)) !== false,
@@ -112,9 +111,7 @@ function createSubjectCommand(
 }
 
 const subjectCommands: readonly Command[] = subjectKinds.flatMap((kind) =>
-  kind.actions.flatMap((action) =>
-    [action.action, ...(action.aliases ?? [])].map((name) => createSubjectCommand(kind, action, name)),
-  ),
+  kind.actions.map((action) => createSubjectCommand(kind, action, action.action)),
 );
 
 const certsCommand: Command = {
@@ -213,7 +210,7 @@ const namedCommands: readonly Command[] = [
   ...kindCommands,
 ];
 
-/** The actions on the selection by plain names: `rename` stands for `selected.rename` and `keys.rename`. */
+/** The actions on the selection by plain names: `rename` stands for `selected.rename`. */
 const plainCommands: readonly Command[] = subjectKinds.flatMap((kind) =>
   kind.actions.flatMap((action) => {
     const name = action.name ?? action.action.replace(/^selected\./u, '');

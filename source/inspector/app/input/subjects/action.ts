@@ -15,7 +15,6 @@ export interface Selection {
  * `PANE.NAME` on the selection of that pane.
  */
 export interface SubjectAction extends Binding<Selection, AppEvent> {
-  readonly aliases?: readonly `${PaneId}.${string}`[];
   /** Words that choose it in the palette, although other names contain them too. */
   readonly words?: readonly string[];
 }

@@ -32,7 +32,6 @@ export const findingActions: readonly SubjectAction[] = [
   {
     keys: ['R'],
     action: 'selected.repair',
-    aliases: ['triage.repair'],
     description: 'show the plan that repairs the first problem on this host, or the action for the finding',
     hint: (selection) => findRepair(selection) && 'repair',
     changes: 'cluster',

@@ -16,7 +16,6 @@ export const keyActions: readonly SubjectAction[] = [
     keys: ['y', 'v'],
     action: 'selected.value',
     name: 'show-value',
-    aliases: ['keys.value', 'watch.value', 'objects.value'],
     description: 'show the value; an object is shown as YAML',
     hint: (selection) => (findObject(selection) === undefined ? 'value' : 'YAML'),
     isOffered: (selection) => isInList(selection) || selection.app.value.past !== undefined,
@@ -25,7 +24,6 @@ export const keyActions: readonly SubjectAction[] = [
   {
     keys: ['h', 'H'],
     action: 'selected.history',
-    aliases: ['objects.history'],
     description: 'list the changes of an object, or show the older values of a key',
     hint: 'history',
     isOffered: isInList,
@@ -58,7 +56,6 @@ export const keyActions: readonly SubjectAction[] = [
     keys: ['w'],
     action: 'selected.watch',
     name: 'watch-key',
-    aliases: ['objects.watch'],
     description: 'watch the changes of the key',
     hint: 'watch',
     isOffered: ({ pane }) => pane !== 'watch' && pane !== 'tail',
@@ -77,7 +74,6 @@ export const keyActions: readonly SubjectAction[] = [
   {
     keys: ['T'],
     action: 'selected.tree',
-    aliases: ['watch.reveal', 'objects.tree'],
     description: 'go to the key in the tree',
     hint: 'to key',
     isOffered: ({ pane }) => pane !== 'keys',
@@ -94,7 +90,6 @@ const createPathAction = (
 ): SubjectAction => ({
   keys: [shortcut],
   action: `selected.${action}`,
-  aliases: [`keys.${action}`],
   changes: action === 'export' ? 'this-host' : 'cluster',
   description,
   disabled: ({ app }) => (action === 'export' ? undefined : explainNoPlan(app.actions)),

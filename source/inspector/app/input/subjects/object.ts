@@ -60,7 +60,6 @@ export const objectActions: readonly SubjectAction[] = [
   {
     keys: ['d', 'D'],
     action: 'selected.describe',
-    aliases: ['objects.describe'],
     needs: 'registry',
     description: 'describe the object, with its events',
     hint: 'describe',
@@ -76,7 +75,6 @@ export const objectActions: readonly SubjectAction[] = [
   {
     keys: ['l', 'L'],
     action: 'selected.logs',
-    aliases: ['watch.pod-logs', 'objects.logs'],
     words: ['log'],
     needs: 'registry',
     description: 'follow the logs of a pod, or of the pods of a workload or service, on this host',
@@ -91,7 +89,6 @@ export const objectActions: readonly SubjectAction[] = [
   {
     keys: ['x'],
     action: 'selected.decode',
-    aliases: ['objects.mask'],
     needs: 'registry',
     description: 'show a Secret with its values decoded',
     hint: 'decode',
