@@ -28,7 +28,7 @@ export const ctlGet: Bench = {
         median(times.map((round) => round[index] ?? 0)),
       );
       const row = { what: 'get of one key', ours, unit: 'ms', better: 'less' } as const;
-      report({ ...row, peer: node, peerName: 'bare Node', note: 'the aim is 2 ×' });
+      report({ ...row, peer: node, peerName: 'bare Node' });
       report({ ...row, peer: etcdctl, peerName: 'etcdctl' });
     } finally {
       await etcd.stop();

@@ -333,7 +333,7 @@ test('ctl adds to etcdctl', async (t) => {
   });
 });
 
-test('ctl get with a login sends the requests of etcdctl, and fails as etcdctl does', async (t) => {
+test('ctl get logs in once and reads once, and fails as etcdctl does', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
@@ -350,7 +350,8 @@ test('ctl get with a login sends the requests of etcdctl, and fails as etcdctl d
     const requests = (await listRequests()).flatMap(([, method, count], index) =>
       Array(Number(count) - Number(before[index]?.[2])).fill(method),
     );
-    return { code, stdout, requests };
+    // Our client also asks each new connection for its status, which names the cluster.
+    return { code, stdout, requests: requests.filter((method) => method !== 'Status') };
   };
   const etcdctl = findEtcd('3.6')?.etcdctl ?? '';
   const run = { argv: ['get', 'a', '--user', 'root:secret'] };

@@ -2,7 +2,7 @@ import { EtcdError } from '../../etcd/client/errors.js';
 import { RequestTextError } from '../../etcd/txn-text/text-error.js';
 import type { Cluster } from './cluster/cluster.js';
 import { describeError, isLoginFailure } from './cluster/describe-error.js';
-import { readSettings, type Settings } from './cluster/settings.js';
+import { readSettings } from './cluster/settings.js';
 import type { Call } from './command-line/command-table.js';
 import { badArguments, ExitError, exitCodes } from './exit-error.js';
 import { loadPrinter } from './printers/load-printer.js';
@@ -20,8 +20,6 @@ export interface Context extends Call {
   /** Prints a line on stderr. */
   warn(text: string): Promise<void>;
   /** Finds the cluster, once. It may ask for a password, and sends no request. */
-  findSettings(): Promise<Settings>;
-  /** Like `findSettings`, and also loads the client. */
   connect(): Promise<Cluster>;
 }
 
@@ -32,8 +30,6 @@ export async function runHandler(handler: Handler, call: Call): Promise<number |
   const format = flags.string('write-out');
   const isValueOnly = path[0] === 'get' && flags.bool('print-value-only');
   let cluster: Cluster | undefined;
-  let settings: Settings | undefined;
-  const findSettings = async () => (settings ??= await readSettings(call));
   try {
     const exitCode = await handler({
       ...call,
@@ -42,9 +38,8 @@ export async function runHandler(handler: Handler, call: Call): Promise<number |
       print: (output) => writeOutput(io.stdout, output),
       say: (text) => writeText(io.stdout, `${text}\n`),
       warn: (text) => writeText(io.stderr, `${text}\n`),
-      findSettings,
       connect: async () =>
-        (cluster ??= new (await import('./cluster/cluster.js')).Cluster(await findSettings(), call)),
+        (cluster ??= new (await import('./cluster/cluster.js')).Cluster(await readSettings(call), call)),
     });
     return exitCode ?? undefined;
   } catch (error) {

@@ -248,8 +248,6 @@ export interface BulkCallOptions {
   readonly onData?: (piece: Buffer) => void;
   /** Keeps the request stream open, as a watch does. */
   readonly staysOpen?: boolean;
-  /** Further headers of this call, such as `hasleader`. */
-  readonly metadata?: Readonly<Record<string, string>>;
 }
 
 /** Sends calls with very little CPU time, and does not decode their responses. */

@@ -1,4 +1,4 @@
-/** A connection for load tests and quick starts, which writes the frames of its calls without grpc-js. */
+/** A connection for load tests, which writes the frames of its calls without grpc-js. */
 
 import { connect as connectTcp, type Socket } from 'node:net';
 import {
@@ -142,11 +142,7 @@ class Http2Connection implements BulkConnection {
     this.#nextStream += 2;
     this.#window -= grpcPrefixBytes + message.length;
     this.#open.set(stream, { end, onData: options?.onData, hasResponse: false });
-    const common = this.#headerBlockOf(path);
-    const headers =
-      options?.metadata === undefined
-        ? common
-        : Buffer.concat([common, buildHeaderBlock(Object.entries(options.metadata))]);
+    const headers = this.#headerBlockOf(path);
     const headersAt = this.#beginFrame(FrameType.HEADERS, Flag.END_HEADERS, stream, headers.length);
     this.#output.set(headers, headersAt);
     const lastFlags = options?.staysOpen === true ? 0 : Flag.END_STREAM;

@@ -6,7 +6,6 @@ import { buildRequest } from '../../../etcd/txn-text/request.js';
 import { argumentByteString } from '../../shared/argument-bytes.js';
 import type { KeyRange } from '../../shared/key-range.js';
 import { confirmWrites } from '../cluster/confirm-writes.js';
-import { readQuickly } from '../cluster/quick-read.js';
 import { type Context, requireOperands } from '../context.js';
 import { badArguments } from '../exit-error.js';
 import { quote } from '../go/format.js';
@@ -48,9 +47,8 @@ async function prepareWrites(context: Context, requests: readonly RequestOp[]) {
 export async function get(context: Context): Promise<void> {
   const { flags } = context;
   const { requestRange = {} } = parseRequest('get', context);
-  const response =
-    (await readQuickly(requestRange, await context.findSettings(), context)) ??
-    (await (await context.connect()).request((client, options) => client.kv.range(requestRange, options)));
+  const cluster = await context.connect();
+  const response = await cluster.request((client, options) => client.kv.range(requestRange, options));
   if (flags.bool('count-only') && flags.string('write-out') !== 'fields') {
     throw badArguments('--count-only is only for `--write-out=fields`');
   }
