@@ -4,7 +4,6 @@ import { kubernetesBinary } from '../support/kubernetes/api-server.js';
 import { createCluster } from '../support/real-hosts/kubeadm.js';
 import { findLabObstacle, Lab, type RealHost } from '../support/real-hosts/lab.js';
 import type { Bench, Goal } from './bench.js';
-import { baselineCommand, installBaseline, readBaseline } from './support/baseline.js';
 import { fillMasterWalIfWanted } from './support/full-wal.js';
 import { chooseRounds } from './support/rounds.js';
 import { median } from './support/statistics.js';
@@ -26,50 +25,33 @@ const views = { Overview: '', Keys: '1', 'the pod tail': 'p' };
 const failingPod = /CrashLoopBackOff|ErrImagePull|ImagePullBackOff|CreateContainerConfigError/u;
 
 const cpuGoal = { must: 5, aim: 2 };
-/** The start and the memory must be no worse than the baseline's, whose ratios depend on the machine. */
-const aims = { start: 1, memory: 1.2 };
-const roundRatio = (ratio: number): number => Math.ceil(100 * ratio) / 100;
+const startGoal = { must: 1.1, aim: 1 };
+const memoryGoal = { must: 1.7, aim: 1.2 };
 
-/** All programs run over ssh at 120×40. At rest they run at the same time, so that they see the same changes. */
+/** Both programs run over ssh at 120×40. At rest they run at the same time, so that they see the same changes. */
 export const k9s: Bench = {
   name: 'k9s',
-  summary:
-    'start, CPU at rest and memory on a real master with eleven workloads, next to k9s and the one-file build in ETCDSCOPE_BASELINE',
+  summary: 'start, CPU at rest and memory on a real master with eleven workloads, next to k9s',
   async run(report) {
     const obstacle = findLabObstacle();
     if (obstacle !== undefined) {
       throw new Error(obstacle);
     }
-    const baseline = await readBaseline();
     using cleanup = new DisposableStack();
     const lab = cleanup.adopt(await Lab.start(1), (started) => started.stop());
     const [host] = lab.hosts;
-    await Promise.all([createCluster(lab), installK9s(host), installBaseline(host, baseline)]);
+    await Promise.all([createCluster(lab), installK9s(host)]);
     await fillMasterWalIfWanted(host);
     await startShop(host);
-    const compare = (what: string, unit: string, goal: Goal | undefined, ours = 0, peer = 0): void =>
-      report({ what, unit, ...(goal && { goal }), ours, peer, peerName: 'k9s', better: 'less' });
-    const [peerMs = 0, baselineMs = 0, inspectorMs, tailMs] = await measureStarts(host, [
-      peerCommand,
-      baselineCommand,
-      'etcdscope',
-      tailCommand,
-    ]);
-    const startGoal = { must: roundRatio(baselineMs / peerMs), aim: aims.start };
+    const compare = (what: string, unit: string, goal: Goal, ours = 0, peer = 0): void =>
+      report({ what, unit, goal, ours, peer, peerName: 'k9s', better: 'less' });
+    const [peerMs, inspectorMs, tailMs] = await measureStarts(host, [peerCommand, 'etcdscope', tailCommand]);
     compare('start to a failing pod', 'ms', startGoal, inspectorMs, peerMs);
     compare('  with tail pods', 'ms', startGoal, tailMs, peerMs);
-    compare('  the baseline', 'ms', undefined, baselineMs, peerMs);
     for (const [view, shortcut] of Object.entries(views)) {
-      const [peer, ours, earlier] = await measureRests(host, shortcut);
-      const peerMegabytes = peer?.residentMegabytes ?? 0;
-      const memoryGoal = {
-        must: roundRatio((earlier?.residentMegabytes ?? 0) / peerMegabytes),
-        aim: aims.memory,
-      };
+      const [peer, ours] = await measureRests(host, shortcut);
       compare(`CPU at rest in ${view}`, '%', cpuGoal, ours?.cpuPercent, peer?.cpuPercent);
-      compare('    the baseline', '%', undefined, earlier?.cpuPercent, peer?.cpuPercent);
-      compare('  resident', 'MB', memoryGoal, ours?.residentMegabytes, peerMegabytes);
-      compare('    the baseline', 'MB', undefined, earlier?.residentMegabytes, peerMegabytes);
+      compare('  resident', 'MB', memoryGoal, ours?.residentMegabytes, peer?.residentMegabytes);
     }
   },
 };
@@ -137,16 +119,12 @@ async function measureStarts(host: RealHost, commands: readonly string[]): Promi
 
 /** One view at a time, because all inspectors wake at the full second, and many would slow each other down. */
 async function measureRests(host: RealHost, shortcut: string) {
-  await using cleanup = new AsyncDisposableStack();
-  const pids = [cleanup.use(await openSession(host, peerCommand)).pid];
-  for (const command of ['etcdscope', baselineCommand]) {
-    const { pid, screen } = cleanup.use(await openSession(host, command));
-    screen.type(shortcut);
-    pids.push(pid);
-  }
+  await using peer = await openSession(host, peerCommand);
+  await using ours = await openSession(host, 'etcdscope');
+  ours.screen.type(shortcut);
   await pause(settleMs);
   return await Promise.all(
-    pids.map(async (pid) => {
+    [peer, ours].map(async ({ pid }) => {
       const before = await readUsage(host, pid);
       await pause(restMs);
       const { cpuMs, atMs, residentMegabytes } = await readUsage(host, pid);
