@@ -158,12 +158,12 @@ if (folders.size < nodePackages.length) {
 if (process.versions.node !== nodeVersion) {
   const status = runWithContainedNode(folders);
   // The other run has left compiled code in dist/ that this Node cannot use.
-  await buildProgram();
+  await buildProgram({ isPortable: true });
   process.exit(status);
 }
 // The build starts the program, which must accept this Node.
 const oldestNode = { __ETCDSCOPE_OLDEST_NODE__: JSON.stringify(nodeVersion) };
-const { id, bundled } = await buildProgram(oldestNode);
+const { id, bundled } = await buildProgram({ define: oldestNode, isPortable: true });
 rmSync(release, { recursive: true, force: true });
 mkdirSync(release);
 const work = mkdtempSync(path.join(tmpdir(), 'etcdscope-release-'));

@@ -1,7 +1,7 @@
 /**
  * Prepares a checkout for its npm scripts: it installs the packages in the lock file, generates the codecs,
- * and with `--build` builds the program. It is plain JavaScript without packages, because it runs first, and
- * on any version of Node.
+ * and with `--build` builds the program. `--portable` is passed on to `build.mjs`. It is plain JavaScript
+ * without packages, because it runs first, and on any version of Node.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -86,7 +86,7 @@ if (!isRunByOwnNpm()) {
   const node = projectNode();
   run(node, '--import', 'tsx/esm', 'scripts/generate-proto.ts');
   if (process.argv.includes('--build')) {
-    run(node, 'scripts/build.mjs');
+    run(node, 'scripts/build.mjs', ...process.argv.filter((argument) => argument === '--portable'));
   }
   replaceLinkToClone();
 }

@@ -1,6 +1,6 @@
 /**
- * Collects lmdb's native modules for all platforms, so that a `dist/` from one machine runs on another. npm
- * installs the module for this machine. The others are downloaded once for each version.
+ * Collects lmdb's native modules. npm installs the module for this machine. A `dist/` that is shipped also needs the
+ * others, which are downloaded once for each version.
  */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -40,11 +40,12 @@ function modulesIn(folder, name) {
 
 /**
  * If a platform's package cannot be downloaded, it is left out and reported on stderr.
+ * @param isPortable false for only the modules of this machine, which need no network
  * @returns each module's file, and its name in the program, which `source/startup/parts.ts` looks for
  */
-export function nativeModules() {
-  const packages = platformPackages();
+export function nativeModules(isPortable) {
   const installedFolder = ({ name }) => path.join(root, 'node_modules', name);
+  const packages = platformPackages().filter((each) => isPortable || existsSync(installedFolder(each)));
   const downloaded = downloadPackages(packages.filter((each) => !existsSync(installedFolder(each))));
   return packages.flatMap((each) => {
     const folder = existsSync(installedFolder(each)) ? installedFolder(each) : downloaded.get(each.name);

@@ -161,10 +161,10 @@ function identify(parts) {
 
 /**
  * Builds the folder `dist/` from scratch.
- * @param define replaces constants of the entry
+ * @param options `define` replaces constants of the entry. `isPortable` adds the native modules of other platforms.
  * @returns the `id` of the build, which is part of the names in `dist/parts/`, and the `bundled` packages
  */
-export async function buildProgram(define = {}) {
+export async function buildProgram({ define = {}, isPortable }) {
   const { parts, metafiles } = await buildParts();
   const folder = path.join(root, 'dist');
   rmSync(folder, { recursive: true, force: true });
@@ -182,7 +182,7 @@ export async function buildProgram(define = {}) {
   }
   writeMissingCode(parts.keys().filter((name) => !isStartPart(name)));
   mkdirSync(path.join(folder, 'native'));
-  for (const { name, file } of nativeModules()) {
+  for (const { name, file } of nativeModules(isPortable)) {
     copyFileSync(file, path.join(folder, 'native', name));
   }
   const outfile = path.join(folder, 'etcdscope.mjs');
