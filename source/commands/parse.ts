@@ -1,3 +1,8 @@
+/**
+ * meow parses the command line. It never refuses an argument that it does not understand, but guesses. So the
+ * arguments are first checked by the rules of etcdctl, and those that meow would misread are spelled differently.
+ */
+
 import meow, { type AnyFlags } from 'meow';
 import { errorMessage } from '../../node-core/shared/error-message.js';
 import { type FlagToken, type Token, tokenize } from '../base/command-line/tokenize.js';
@@ -6,7 +11,7 @@ import { safeText } from '../base/text/safe-text.js';
 import { dropPeriod } from '../base/text/sentence.js';
 import { type FlagSpec, type FlagValues, UsageError } from './shared/command.js';
 import type { FlagName } from './shared/flag-name.js';
-import { resolveSwitchWords, type Usage } from './switch-words.js';
+import { refuseSwitchValues, type Usage } from './switch-words.js';
 
 export interface ParsedArguments {
   readonly operands: readonly string[];
@@ -25,41 +30,27 @@ export function parseArguments(
   usage?: Usage,
 ): ParsedArguments {
   // In `lock NAME kubectl get pods -o json`, the flag is meant for the other program.
-  const typed = readTokens(argv, specs, usage?.operands.endsWith('[COMMAND...]') !== true);
-  if (usage !== undefined && takesValue(usage)) {
-    refuseDashedValue(typed, specs);
+  const names = new FlagNames(specs, usage?.operands.endsWith('[COMMAND...]') !== true);
+  const tokens = readTokens(argv, names);
+  if (usage !== undefined) {
+    refuseDashedValue(tokens, specs, usage);
+    refuseSwitchValues(tokens, usage);
   }
-  const parsed = runMeow(
-    spellOut(usage === undefined ? typed : resolveSwitchWords(typed, usage), specs),
-    specs,
-  );
-  const flags = new Map<FlagName, string | boolean>();
-  const repeated = new Map<FlagName, readonly string[]>();
-  for (const spec of specs) {
-    const value = parsed.flags[camelCase(spec.name)];
-    if (Array.isArray(value) && value.length > 0) {
-      repeated.set(spec.name, value.map(String));
-      flags.set(spec.name, spec.name === listFlag ? value.join() : String(value[0]));
-    } else if (typeof value === 'string' || value === true) {
-      flags.set(spec.name, value);
-    } else if (value === false && (spec.environment !== undefined || spec.isOnByDefault === true)) {
-      flags.set(spec.name, false);
-    }
-  }
-  return { operands: parsed.input, flags, repeated };
+  return parseTokens(tokens, names);
 }
 
 /** Returns the index of the first operand, which names the command. Flags of `specs` may stand before it. */
 export const findFirstOperand = (argv: readonly string[], specs: readonly FlagSpec[]): number | undefined =>
-  readTokens(argv, specs).find((token) => token.kind === 'operand')?.at;
+  readTokens(argv, new FlagNames(specs)).find((token) => token.kind === 'operand')?.at;
 
 export const areAllKnown = (argv: readonly string[], specs: readonly FlagSpec[]): boolean =>
-  readTokens(argv, specs).every((token) => token.kind !== 'flag' || token.flag !== undefined);
+  readTokens(argv, new FlagNames(specs)).every((token) => token.kind !== 'flag' || token.flag !== undefined);
 
 /** Reads the flags of `specs` from a command line that cannot be parsed as a whole. */
 export function readKnownFlags(argv: readonly string[], specs: readonly FlagSpec[]): FlagValues {
-  const known = readTokens(argv, specs).filter((token) => token.kind === 'flag' && token.flag !== undefined);
-  return parseArguments(spellOut(known, specs), specs).flags;
+  const names = new FlagNames(specs);
+  const known = readTokens(argv, names).filter((token) => token.kind === 'flag' && token.flag !== undefined);
+  return parseTokens(known, names).flags;
 }
 
 /** As in etcdctl, the values of this flag are joined if it is given several times. */
@@ -69,79 +60,132 @@ const listFlag: FlagName = 'endpoints';
 const takesAnyText = ({ placeholder = '' }: FlagSpec): boolean =>
   /^(?:PASSWORD|PREFIX|PATTERN|TEXT|TERMS|KEY)$/u.test(placeholder);
 
-/**
- * Beyond pflag's syntax, this accepts `--keysOnly`, `--no-SWITCH`, `--SWITCH false`, and operands such as `-5`.
- * @param hasFormatAliases true to accept `-o FORMAT`, `--output FORMAT` and `--json` for the output format
- */
-function readTokens(
-  argv: readonly string[],
-  specs: readonly FlagSpec[],
-  hasFormatAliases = true,
-): readonly Token<FlagSpec>[] {
-  const findShort = (letter: string) => specs.findLast(({ short }) => short === letter);
-  const findLong = (typed: string) => {
-    const wanted = kebabCase(typed);
-    return (
-      specs.findLast(({ name }) => name === wanted) ??
-      specs.find(({ name, type }) => type === 'boolean' && `no-${name}` === wanted) ??
-      findShort(typed)
+/** Finds a flag by a name that was typed. If several flags have that name, the last one counts. */
+class FlagNames {
+  readonly specs: readonly FlagSpec[];
+  /** The flag for the output format, which is also called `-o` and `--output`. */
+  readonly format: FlagSpec | undefined;
+
+  constructor(specs: readonly FlagSpec[], hasFormatAliases = true) {
+    this.specs = specs;
+    this.format = specs.findLast(
+      ({ name }) => hasFormatAliases && (name === 'write-out' || name === 'output'),
     );
-  };
-  const takesNext = (flag: FlagSpec | undefined, next: string): boolean => {
-    if (flag?.type === 'boolean') {
-      return next === 'true' || next === 'false';
-    }
-    // pflag takes any argument, so `--snapshot $UNSET --dry-run` would not be a dry run.
-    const [, name] = /^--?([^=]*)/u.exec(next) ?? [];
-    if (name === undefined || flag === undefined) {
-      return name === undefined;
-    }
-    const isFlag = next.startsWith('--') && flag.placeholder !== 'PASSWORD';
-    return next !== '--' && !isFlag && findLong(name) === undefined;
-  };
-  const isSwitch = ({ type }: FlagSpec) => type === 'boolean';
-  const dashedOperand = /^(?:-(?:\d+|\d*\.\d+)$|---+(?:=|$))/u;
-  const format = specs.findLast(
-    ({ name }) => hasFormatAliases && (name === 'write-out' || name === 'output'),
-  );
-  const json: FlagSpec | undefined = format && { ...format, type: 'boolean' };
+  }
+
+  findLong(typed: string): FlagSpec | undefined {
+    return (
+      this.specs.findLast(({ name }) => name === typed) ?? (typed === 'output' ? this.format : undefined)
+    );
+  }
+
+  findShort(letter: string): FlagSpec | undefined {
+    return this.specs.findLast(({ short }) => short === letter) ?? (letter === 'o' ? this.format : undefined);
+  }
+
+  /** Lists the other names of a flag, without dashes. */
+  listAliases(spec: FlagSpec): string[] {
+    const shorts = [spec.short ?? '', 'o'].filter((letter) => this.findShort(letter) === spec);
+    const longs = spec.name !== 'output' && this.findLong('output') === spec ? ['output'] : [];
+    return [...new Set(shorts), ...longs];
+  }
+}
+
+/** Beyond pflag's syntax, this accepts operands such as `-5`, and `--json` for the output format. */
+function readTokens(argv: readonly string[], names: FlagNames): readonly Token<FlagSpec>[] {
+  const json: FlagSpec | undefined = names.format && { ...names.format, type: 'boolean' };
   const tokens = tokenize(argv, {
-    findLong: (name) => findLong(name) ?? (name === 'json' ? json : name === 'output' ? format : undefined),
-    findShort: (letter) => findShort(letter) ?? (letter === 'o' ? format : undefined),
-    isSwitch,
-    takesNext: (flag, next) => (json === undefined || flag !== json) && takesNext(flag, next),
-    dashedOperand,
+    findLong: (name) => names.findLong(name) ?? (name === 'json' ? json : undefined),
+    findShort: (letter) => names.findShort(letter),
+    isSwitch: ({ type }) => type === 'boolean',
+    takesNext: (flag, next) => takesNext(flag, next, names.specs),
+    dashedOperand: /^(?:-(?:\d+|\d*\.\d+)$|---+(?:=|$))/u,
   });
-  return [...tokens].map((token) =>
-    token.kind === 'flag' && token.name === 'json' && token.flag === json
-      ? { ...token, flag: token.value === undefined ? format : undefined, value: 'json' }
-      : token,
+  return [...tokens].map((token) => {
+    if (token.kind !== 'flag' || json === undefined || token.flag !== json) {
+      return token;
+    }
+    return { ...token, flag: token.value === undefined ? names.format : undefined, value: 'json' };
+  });
+}
+
+/** pflag takes any argument as a value, so `--snapshot $UNSET --dry-run` would not be a dry run. */
+function takesNext(flag: FlagSpec | undefined, next: string, specs: readonly FlagSpec[]): boolean {
+  if (flag?.type === 'boolean') {
+    return false;
+  }
+  const [, typed] = /^--?([^=]*)/u.exec(next) ?? [];
+  if (typed === undefined) {
+    return true;
+  }
+  if (flag === undefined || next === '--' || (next.startsWith('--') && flag.placeholder !== 'PASSWORD')) {
+    return false;
+  }
+  return !specs.some(({ name, short }) => name === kebabCase(typed) || short === typed);
+}
+
+function parseTokens(tokens: readonly Token<FlagSpec>[], names: FlagNames): ParsedArguments {
+  const parsed = runMeow(
+    tokens.flatMap((token) => spellForMeow(token, names.specs)),
+    names,
   );
+  const flags = new Map<FlagName, string | boolean>();
+  const repeated = new Map<FlagName, readonly string[]>();
+  for (const spec of names.specs.filter((each) => names.findLong(each.name) === each)) {
+    const value = parsed.flags[camelCase(spec.name)];
+    if (Array.isArray(value) && value.length > 0) {
+      const values = value.map((each) => checkValue(spec, String(each)));
+      repeated.set(spec.name, values);
+      flags.set(spec.name, spec.name === listFlag ? values.join() : String(values[0]));
+    } else if (typeof value === 'string') {
+      flags.set(spec.name, checkValue(spec, value));
+    } else if (value === true) {
+      flags.set(spec.name, true);
+    } else if (value === false && (spec.environment !== undefined || spec.isOnByDefault === true)) {
+      flags.set(spec.name, false);
+    }
+  }
+  return { operands: parsed.input, flags, repeated };
 }
 
-/** Returns `--name=value … -- operands`, a form that leaves meow nothing to guess. */
-function spellOut(tokens: readonly Token<FlagSpec>[], specs: readonly FlagSpec[]): readonly string[] {
-  const flags = tokens
-    .filter((token) => token.kind === 'flag')
-    .map((token) => {
-      const { flag } = token;
-      if (flag === undefined) {
-        throw new UsageError(describeUnknownFlag(token, specs));
-      }
-      // meow removes one pair of quotes.
-      return `--${flag.name}=${flag.type === 'boolean' ? readSwitch(flag, token) : `"${readValue(flag, token)}"`}`;
-    });
-  return [...flags, '--', ...tokens.flatMap((token) => (token.kind === 'operand' ? token.value : []))];
+/** Returns the arguments as they were typed, unless meow would misread them. */
+function spellForMeow(token: Token<FlagSpec>, specs: readonly FlagSpec[]): readonly string[] {
+  if (token.kind !== 'flag') {
+    return [token.kind === 'operand' ? token.value : '--'];
+  }
+  const { flag, text, value = '', valueAt } = token;
+  // meow accepts an unknown flag, or exits with code 2 and prints the flag's value, which may be a secret.
+  if (flag === undefined) {
+    throw new UsageError(describeUnknownFlag(token, specs));
+  }
+  // meow reads `--dry-run=1` as false, `--no-headers` as a negation, and the operand `true` as a switch's value.
+  if (flag.type === 'boolean') {
+    return [`--${flag.name}=${readSwitch(flag, token)}`];
+  }
+  requireValue(flag, value);
+  // meow reads a value with a dash as a flag, and loses an empty value of a repeatable flag.
+  if (valueAt !== undefined && /^[^-]/u.test(value)) {
+    return [text, value];
+  }
+  // meow reads `-wjson` as five switches. After `=` it removes a pair of quotes, which suits `--cacert="ca.crt"`
+  // in a manifest, but not a password.
+  const keepsQuotes = value === '' || takesAnyText(flag);
+  return [`--${flag.name}=${keepsQuotes ? `"${value}"` : value}`];
 }
 
-function runMeow(argv: readonly string[], specs: readonly FlagSpec[]) {
+function runMeow(argv: readonly string[], names: FlagNames) {
   const flags: Record<string, AnyFlags[string]> = {};
-  for (const { name, type, isRepeatable } of specs) {
-    flags[camelCase(name)] = { type, isMultiple: isRepeatable === true || name === listFlag };
+  for (const spec of names.specs) {
+    flags[camelCase(spec.name)] = {
+      type: spec.type,
+      aliases: names.listAliases(spec),
+      isMultiple: spec.isRepeatable === true || spec.name === listFlag,
+    };
   }
   try {
     return meow('', {
       importMeta: import.meta,
+      // Without this, meow searches the disk for a package.json.
       pkg: { name: 'etcdscope' },
       argv,
       flags,
@@ -155,24 +199,23 @@ function runMeow(argv: readonly string[], specs: readonly FlagSpec[]) {
   }
 }
 
-function readSwitch(spec: FlagSpec, { name, value }: FlagToken<FlagSpec>): boolean {
-  const isNegated = kebabCase(name) === `no-${spec.name}`;
-  if (value === undefined) {
-    return !isNegated;
-  }
-  if (isNegated || !/^(?:[01tf]|true|false)$/iu.test(value)) {
+function readSwitch(spec: FlagSpec, { name, value = 'true' }: FlagToken<FlagSpec>): boolean {
+  if (!/^(?:[01tf]|true|false)$/iu.test(value)) {
     const shown = spec.name === 'no-password' ? 'given a value' : safeText(JSON.stringify(value));
     throw new UsageError(`--${name} cannot be ${shown}; write --${name}, or leave it out`);
   }
   return /^[1t]/iu.test(value);
 }
 
-function readValue(spec: FlagSpec, { value: typed = '', valueAt }: FlagToken<FlagSpec>): string {
-  // No shell removes the quotes of `--cacert="ca.crt"` in a manifest or a variable.
-  const value = valueAt !== undefined || takesAnyText(spec) ? typed : typed.replace(/^(["'])(.*)\1$/su, '$2');
+function requireValue(spec: FlagSpec, value: string): void {
   if (value === '' && spec.canBeEmpty !== true) {
     throw new UsageError(`--${spec.name} needs a value: --${spec.name} ${spec.placeholder ?? 'VALUE'}`);
   }
+}
+
+/** Returns the value, or the choice that it means. meow's own `choices` accept no other case, and no synonyms. */
+function checkValue(spec: FlagSpec, value: string): string {
+  requireValue(spec, value);
   if (spec.choices === undefined) {
     return value;
   }
@@ -190,11 +233,15 @@ function readValue(spec: FlagSpec, { value: typed = '', valueAt }: FlagToken<Fla
 export const takesValue = ({ operands }: Pick<Usage, 'operands'>): boolean => operands.endsWith('[VALUE]');
 
 /** @throws UsageError if the value is missing, and an unknown flag that resembles no known flag stands in its place */
-function refuseDashedValue(tokens: readonly Token<FlagSpec>[], specs: readonly FlagSpec[]): void {
+function refuseDashedValue(
+  tokens: readonly Token<FlagSpec>[],
+  specs: readonly FlagSpec[],
+  usage: Usage,
+): void {
   const hasOnlyKey = tokens.filter(({ kind }) => kind === 'operand').length === 1;
   const isValue = (token: Token<FlagSpec>): boolean =>
     token.kind === 'flag' && token.flag === undefined && findNearFlag(token, specs) === undefined;
-  if (hasOnlyKey && tokens.some(isValue)) {
+  if (takesValue(usage) && hasOnlyKey && tokens.some(isValue)) {
     throw new UsageError(
       'unknown flag; write -- before a VALUE that begins with -, or see --help for all flags',
     );

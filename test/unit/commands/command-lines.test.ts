@@ -17,23 +17,19 @@ function parse([name, ...argv]: readonly string[]) {
 
 for (const [line, operands, flags] of [
   ['get --prefix true', ['true'], { prefix: true }],
-  ['get /a --prefix false', ['/a'], {}],
   ['get /a --password -abc', ['/a'], { password: '-abc' }],
   ['get /a --password="abc" --cacert="ca.crt"', ['/a'], { password: '"abc"', cacert: 'ca.crt' }],
   ['get /a --endpoints a --endpoints=b', ['/a'], { endpoints: 'a,b' }],
-  ['put /a -5 --dry_run', ['/a', '-5'], { 'dry-run': true }],
-  ['put /a false --yes false', ['/a', 'false'], {}],
-  ['put /a v --yes --no-yes', ['/a', 'v'], {}],
-  ['put /a --file - --yes true', ['/a'], { file: '-', yes: true }],
-  ['del /a --prefix true --yes true', ['/a'], { prefix: true, yes: true }],
+  ['put /a -5 --dry-run', ['/a', '-5'], { 'dry-run': true }],
+  ['put /a --file - --yes=1', ['/a'], { file: '-', yes: true }],
+  ['put /a false --yes=false', ['/a', 'false'], {}],
+  ['put /a --yes -- true', ['/a', 'true'], { yes: true }],
+  ['get /a true --keys-only', ['/a', 'true'], { 'keys-only': true }],
   ['status -o json', [], { 'write-out': 'json' }],
   ['get --json true', ['true'], { 'write-out': 'json' }],
   ['get /a --output=yaml', ['/a'], { 'write-out': 'yaml' }],
   ['kube get pods --json', ['get', 'pods'], { output: 'json' }],
   ['search x --value -o', ['x'], { value: '-o' }],
-  ['defrag --yes false', [], {}],
-  ['user add ann --interactive false', ['add', 'ann'], {}],
-  ['user add --no-password true', ['add', 'true'], { 'no-password': true }],
   ['copy /a --to-prefix --dry-run', ['/a'], { 'to-prefix': '', 'dry-run': true }],
 ] as const) {
   test(`${line} is read as it is meant`, () => assert.deepEqual(parse(line.split(' ')), { operands, flags }));
@@ -49,8 +45,18 @@ for (const [line, message] of [
   ['del /a --yes no', /ambiguous/u],
   ['del /a --yes False', /ambiguous/u],
   ['lock /a --yes false', /ambiguous/u],
-  ['put /a v --dryRun=client --yes', /cannot be "client"/u],
-  ['put /a v --no-yes=false', /cannot be "false"/u],
+  ['del /a --yes --prev-kv True', /ambiguous/u],
+  ['del /a --prefix true --yes', /write --prefix=true to set the flag/u],
+  ['defrag --yes false', /ambiguous/u],
+  ['user add --no-password true', /ambiguous/u],
+  ['get /a --keys-only true', /--keys-only true is ambiguous/u],
+  ['get --keys-only false /a', /--keys-only false is ambiguous/u],
+  ['get /a --json true', /leave out true/u],
+  ['kube get pods -A true', /-A true is ambiguous/u],
+  ['put /a v --dry-run=client --yes', /cannot be "client"/u],
+  ['put /a v --dry_run --yes', /unknown flag --dry_run; did you mean --dry-run\?/u],
+  ['put /a v --yes --no-yes', /unknown flag --no-yes/u],
+  ['get /a --endpoints= /b', /--endpoints needs a value/u],
   ['del /a --prefix --yes --snapshot --dry-run', /--snapshot needs a value/u],
   ['del /a --prefix --yes --snapshot -dry-run', /--snapshot needs a value/u],
   ['del /a --prefix --yes --snapshot --dryrun', /--snapshot needs a value/u],
@@ -120,7 +126,14 @@ test('no other argument crashes the parser, drops --dry-run, or makes a yes of -
     );
     const pool = [...texts, ...names, '', 'true', '-=', '--=', '---', '--constructor', '-w'];
     const noise = () => Array.from({ length: random.below(3) }, () => random.pick(pool));
-    const line = [command.name, ...noise(), '--dry-run', ...noise(), '--yes', 'false', ...noise()];
+    const line = [
+      command.name,
+      ...noise(),
+      '--dry-run',
+      ...noise(),
+      ...random.pick([['--yes', 'false'], ['--yes=false']]),
+      ...noise(),
+    ];
     try {
       const { flags } = parse(line);
       assert.deepEqual([flags['dry-run'], flags['yes']], [true, undefined]);

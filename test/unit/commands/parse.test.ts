@@ -78,6 +78,7 @@ test('numbers stay text, so that a key 007 is not 7', () => {
 
 test('bad flags get one sentence that says what to write', () => {
   refused(['--endpoint', 'x'], /unknown flag --endpoint; did you mean --endpoints\?/);
+  refused(['--keysOnly'], /unknown flag --keysOnly; did you mean --keys-only\?/);
   refused(['--format', 'json'], /unknown flag --format; see --help/);
   refused(['--nonsense-flag'], /unknown flag --nonsense-flag; see --help/);
   refused(['-z'], /unknown flag -z/);
@@ -105,11 +106,6 @@ test('the registry has the same names as the commands', async () => {
     assert.equal(command.name, name);
     assert.deepEqual(command.aliases ?? [], aliases);
   }
-});
-
-test('a switch in camel case is on, and does not take the next operand for its value', () => {
-  const { operands, flags } = parseArguments(['--keysOnly', '/registry/'], specs);
-  assert.deepEqual([operands, [...flags]], [['/registry/'], [['keys-only', true]]]);
 });
 
 test('a flag that is given twice is named as it is written', () => {
