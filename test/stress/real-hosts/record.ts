@@ -20,17 +20,19 @@ const options = campaignOptions({
   counts: {},
   texts: {
     case: 'the outages, separated by commas (default: all)',
-    released: 'the one-file build of the last release; with it, the observations are recorded for npm test',
   },
-  switches: { starve: 'also compare the headline while the host has a tenth of a core' },
-  examples: ['--case api-etcd-port --starve', '--released /tmp/etcdscope-0.2.0'],
+  switches: {
+    record: 'save the observations in test/fixtures/outages/',
+    starve: 'also compare the headline while the host has a tenth of a core',
+  },
+  examples: ['--case api-etcd-port --starve', '--record'],
 });
 
-async function installRecorder(host: RealHost, released: string): Promise<void> {
+async function installRecorder(host: RealHost): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'etcdscope-recorder-'));
   const recorder = join(directory, 'recorder.mjs');
   execFileSync(process.execPath, ['scripts/build.mjs', 'test/support/real-hosts/recorder.ts', recorder]);
-  for (const [name, path] of Object.entries({ node: process.execPath, 'recorder.mjs': recorder, released })) {
+  for (const [name, path] of Object.entries({ node: process.execPath, 'recorder.mjs': recorder })) {
     await host.run(`sudo install /dev/stdin /opt/judge/${name}`, readFileSync(path));
   }
   rmSync(directory, { recursive: true });
@@ -99,10 +101,8 @@ async function playOutage(lab: Lab, judge: Judge, name: string, outage: Outage):
   await breakHost(host, outage);
   const text = await showTriage(host);
   const failures = [...(await compareCommands(host, outage, text))];
-  if (options.text('released') !== undefined) {
-    const recorded = parseData(await host.run('sudo /opt/judge/node /opt/judge/recorder.mjs'));
-    const { stdout } = await host.ssh('sudo /opt/judge/released triage --kubernetes -w json');
-    saveRecording(name, { ...recorded, released: JSON.parse(stdout) });
+  if (options.has('record')) {
+    saveRecording(name, parseData(await host.run('sudo /opt/judge/node /opt/judge/recorder.mjs')));
   }
   if (options.has('starve')) {
     await host.limitCpu(0.1);
@@ -128,8 +128,9 @@ try {
     'sudo install -D -m 644 /dev/stdin /root/.config/etcdscope/config.json',
     JSON.stringify({ ignoredFindings: machineRules }),
   );
-  const released = options.text('released');
-  await (released && installRecorder(lab.hosts[0], released));
+  if (options.has('record')) {
+    await installRecorder(lab.hosts[0]);
+  }
   await saveMasters(lab);
   for (const name of options.text('case')?.split(',') ?? Object.keys(outages)) {
     console.log(name);

@@ -10,12 +10,6 @@ export interface Recording {
   readonly observations: Observations;
   /** The manifests and their copies, by path. Keys are not recorded. */
   readonly files: Readonly<Record<string, string>>;
-  /** The output of the released version for `triage --kubernetes` on the same host. */
-  readonly released: {
-    readonly etcdVerdict: string;
-    readonly kubernetesVerdict: string;
-    readonly findings: readonly { readonly code: string; readonly rule: string; readonly severity: string }[];
-  };
 }
 
 const directory = join(import.meta.dirname, '../../fixtures/outages');

@@ -164,30 +164,24 @@ for (const name of ['manifest-typo', 'api-unknown-flag', 'api-etcd-port', 'sched
 }
 
 for (const [name, recording] of recordings) {
-  const { observations, released } = recording;
-  const expected = outages[name]?.expected ?? '';
+  const { observations } = recording;
+  const { expected, code, furtherCode, etcdVerdict } = outages[name] ?? assert.fail(name);
   const examined = diagnose(observations, machineRules);
   const { headline, ofEtcd } = examined;
 
-  test(`${name}: the headline names the cause, and the released codes and verdict stay`, () => {
+  test(`${name}: the headline names the cause, with the expected code and verdict about etcd`, () => {
     const lines = printLines(examined);
     const top = headline === undefined ? lines[0] : `${headline.title} ${formatFacts(headline.evidence)}`;
     assert.match(top ?? '', new RegExp(expected || '^● .* healthy$', 'u'));
     assert.ok(countRows(lines) <= (expected === '' ? 6 : 22), lines.join('\n'));
-    assert.equal(worstSeverity(ofEtcd.findings), released.etcdVerdict);
-    const [first] = released.findings.filter(({ severity }) => severity === 'critical');
-    assert.ok(
-      first === undefined ||
-        // The released version says this if it has not found the cause in time.
-        (first.code === 'no-member-responds' && headline?.cause !== undefined) ||
-        examined.findings.some(({ code, rule }) => code === first.code && rule === first.rule),
-    );
+    assert.equal(headline?.code, code);
+    assert.ok(furtherCode === undefined || examined.findings.some((each) => each.code === furtherCode));
+    assert.equal(worstSeverity(ofEtcd.findings), etcdVerdict);
   });
 
   test(`${name}: all commands and the inspector have the same first finding and the same steps`, async (t) => {
     const { advice, firstCode, commands } = await planOnFiles(t, examined, recording);
     const ofInspector = findFirstCode(inspect(examined).state);
-    const code = headline?.code;
     assert.deepEqual(
       [focusOnKubernetes(examined).headline?.code, firstCode, ofInspector],
       [code, code, code],
