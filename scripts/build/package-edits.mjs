@@ -76,24 +76,6 @@ const editsForUnicode = [
 ];
 
 /**
- * Most of meow's code finds and normalizes a package.json, for example with the list of SPDX licences. The program
- * passes its own `pkg`, and never reads it back.
- * @type {PackageEdit}
- */
-const editOfMeow = {
-  file: 'meow/build/dependencies.js',
-  change: 'has no code to find and normalize a package.json',
-  apply: replacing(
-    [/^const toPath\$1 = [\s\S]*?(?=^function getDefaultExportFromCjs )/mu, ''],
-    [
-      /^var lib\$2 = [\s\S]*?(?=^const handlePreserveConsecutiveUppercase )/mu,
-      'function readPackageUpSync() {}\nfunction normalizePackageData() {}\n',
-    ],
-    [/^import \{ execFile \} from 'node:child_process';$/mu, ''],
-  ),
-};
-
-/**
  * The patches for speed that `bundlePatches` in package.json names. Each file says why it exists.
  * @type {readonly PackageEdit[]}
  */
@@ -108,8 +90,6 @@ export const patches = Object.entries(JSON.parse(readProjectFile('package.json')
 
 /** The edits of Ink and of the packages that it imports. */
 export const inkEdits = [...editsForBundling, ...editsForUnicode, ...patches];
-
-export const packageEdits = [...inkEdits, editOfMeow];
 
 const advice = 'review its edit or patch (see scripts/build/package-edits.mjs)';
 

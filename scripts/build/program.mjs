@@ -15,7 +15,7 @@ import { build } from 'esbuild';
 import { narrowEntrances } from './narrow-entrances.mjs';
 import { nativeModules } from './native-modules.mjs';
 import { listBundled, thirdPartyNotices } from './notices.mjs';
-import { editPackages, inkEdits, packageEdits } from './package-edits.mjs';
+import { editPackages, inkEdits } from './package-edits.mjs';
 import { isStartPart, makeParts } from './parts.mjs';
 import { writeShellFiles } from './shell-files.mjs';
 import { writeStartCode } from './start-code.mjs';
@@ -136,7 +136,7 @@ async function buildParts() {
     },
     alias: { ...settings.alias, 'node:process': './scripts/build/process.mjs' },
     entryPoints: { cli: 'source/startup/cli.ts', 'drop-in': 'source/startup/drop-in.ts' },
-    plugins: [editPackages(packageEdits), narrowEntrances],
+    plugins: [editPackages(inkEdits), narrowEntrances],
     outdir: root,
     outExtension: { '.js': '.mjs' },
     splitting: true,
