@@ -12,6 +12,7 @@ import { promisify } from 'node:util';
 import { cachedDataVersionTag, setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
 import { build } from 'esbuild';
+import { factsPart, loadFactsFromPart } from './kubernetes-facts.mjs';
 import { narrowEntrances } from './narrow-entrances.mjs';
 import { nativeModules } from './native-modules.mjs';
 import { listBundled, thirdPartyNotices } from './notices.mjs';
@@ -136,7 +137,8 @@ async function buildParts() {
     },
     alias: { ...settings.alias, 'node:process': './scripts/build/process.mjs' },
     entryPoints: { cli: 'source/startup/cli.ts', 'drop-in': 'source/startup/drop-in.ts' },
-    plugins: [editPackages(inkEdits), narrowEntrances],
+    plugins: [editPackages(inkEdits), narrowEntrances, loadFactsFromPart],
+    external: [...settings.external, 'part:*'],
     outdir: root,
     outExtension: { '.js': '.mjs' },
     splitting: true,
@@ -144,7 +146,7 @@ async function buildParts() {
     write: false,
   });
   return {
-    parts: await makeParts(chunks),
+    parts: new Map([...(await makeParts(chunks)), factsPart]),
     metafiles: [bcryptWorker, indexWorker, valueWorker, historyWorker, chunks].map(
       ({ metafile }) => metafile,
     ),

@@ -1,4 +1,5 @@
-import { groupPackages, packageFacts } from './facts.js';
+import { groupPackages } from './facts.js';
+import { loadPackageFacts } from './load-facts.js';
 import type { FieldPositions } from './wire.js';
 
 /** Reads the descriptions of Kubernetes' messages in `facts.ts`. */
@@ -79,6 +80,7 @@ export function indexByNumber(fields: readonly FieldFacts[], all = fields): Fiel
 
 /** The lines of a package by message. A line has the fields, or `=` and another package. */
 function packageLines(packageName: string): ReadonlyMap<string, string> {
+  const packageFacts = loadPackageFacts();
   const lines = new Map<string, string>();
   for (const line of Object.hasOwn(packageFacts, packageName)
     ? (packageFacts[packageName] ?? '').split('\n')
