@@ -13,10 +13,10 @@ import { joinJudgements } from './rules/join-judgements.js';
 import { buildEtcdChain, judgeCluster } from './rules/judge-etcd.js';
 import { explainUpgrade } from './rules/kubernetes/upgrade/explain.js';
 import { judgeFilePast, judgePast } from './rules/recent/judge-past.js';
-import { addProbe } from './rules/recent/probed-sightings.js';
+import { addProbe } from './rules/recent/probed-observations.js';
 import { reportUnknown, toFinding } from './rules/rule.js';
 
-export type { ProbedSightings } from './rules/recent/probed-sightings.js';
+export type { ProbedObservations } from './rules/recent/probed-observations.js';
 
 /** Changes the findings of a judgement before they decide its links. */
 export type AdjustFindings = (findings: readonly Finding[]) => readonly Finding[];

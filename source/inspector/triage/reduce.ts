@@ -5,7 +5,7 @@ import type { RecentTimeline } from '../../keyspace/history/recent/recent-timeli
 import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/evidence/cluster/evidence.js';
 import { formatFacts } from '../../triage/evidence/facts.js';
-import type { ProbedSightings } from '../../triage/judge.js';
+import type { ProbedObservations } from '../../triage/judge.js';
 import type { Examined } from '../../triage/result/diagnosis.js';
 import type { Finding } from '../../triage/result/finding.js';
 import type { KubernetesCheck } from '../../triage/result/kubernetes-check.js';
@@ -33,7 +33,7 @@ export interface TriageState extends Judgements {
   /** The last hour, and its sources other than the evidence. */
   readonly recent?: RecentPast | undefined;
   readonly timeline?: RecentTimeline | undefined;
-  readonly probed?: ProbedSightings | undefined;
+  readonly probed?: ProbedObservations | undefined;
   /** If false, the cursor follows the headline, whichever that is. */
   readonly isCursorMoved: boolean;
   /** Lines by which a finding that is longer than the pane is scrolled. */

@@ -3,10 +3,10 @@
 import type { MarkKind, Timeline } from '../../../keyspace/history/timeline/timeline.js';
 import type { ClusterEvidence, MemberChange } from '../../evidence/cluster/evidence.js';
 import type { RecentEvent } from '../../result/recent/recent-past.js';
-import type { SeenTerm } from './sightings.js';
+import type { ObservedTerm } from './observations.js';
 
 export const describeElection = (
-  { term, leaderId, elected, mark }: SeenTerm,
+  { term, leaderId, elected, mark }: ObservedTerm,
   nameOf: (id: bigint) => string,
 ): RecentEvent => ({
   kind: 'election',
@@ -26,7 +26,7 @@ const markKinds: Partial<Record<MarkKind, RecentEvent['kind']>> = {
   election: 'election',
 };
 
-/** Leaves out the single elections, which are sightings, and the members with which a new cluster begins. */
+/** Leaves out the single elections, which are observations, and the members with which a new cluster begins. */
 export function listMarkEvents({ marks, isAtBeginning }: Timeline): readonly RecentEvent[] {
   const firstStart = isAtBeginning ? marks.findIndex(({ kind }) => kind === 'start') : -1;
   return marks.flatMap((mark, index) => {

@@ -30,47 +30,47 @@ import {
 } from '../../result/recent/recent-past.js';
 import { describeElection, listMarkEvents, listSeenChanges } from './events.js';
 import { listRows } from './list-rows.js';
-import { listPeriods, type MemberSightings } from './periods.js';
-import { addProbe, countLeaderChanges, type ProbedSightings } from './probed-sightings.js';
-import { seeHostRecord, seeMirrorPods, seeTimeline } from './recorded-sightings.js';
 import {
-  joinSightings,
+  joinObservations,
   joinSilences,
   keyOf,
   type MemberKey,
-  type SeenTerm,
-  type Sightings,
+  type ObservedTerm,
+  type PastObservations,
   type Span,
-} from './sightings.js';
+} from './observations.js';
+import { listPeriods, type MemberObservations } from './periods.js';
+import { addProbe, countLeaderChanges, type ProbedObservations } from './probed-observations.js';
+import { observeHostRecord, observeMirrorPods, observeTimeline } from './recorded-observations.js';
 
 interface PastEvidence {
   readonly evidence: ClusterEvidence;
   /** All probes of the inspector, including `evidence`. */
-  readonly probed?: ProbedSightings | undefined;
+  readonly probed?: ProbedObservations | undefined;
   readonly timeline?: RecentTimeline | undefined;
   readonly mirrorPods?: readonly MirroredRun[] | undefined;
 }
 
-const nothing: Sightings = { runs: [], terms: [] };
+const nothing: PastObservations = { runs: [], terms: [] };
 
 export function judgePast(given: PastEvidence): RecentPast {
   const { evidence, timeline, mirrorPods = [], probed = addProbe(undefined, evidence) } = given;
   const hour = { fromMs: evidence.probedAtMs - recentMs, toMs: evidence.probedAtMs };
   const hasMembers = evidence.sqlStore === undefined && evidence.isProxied !== true;
   const members = hasMembers ? evidence.members : [];
-  const recorded = hasMembers ? seeHostRecord(evidence) : { ...nothing, silences: [] };
-  const seen = [
+  const recorded = hasMembers ? observeHostRecord(evidence) : { ...nothing, silences: [] };
+  const observed = [
     recorded,
     probed,
     ...[mirrorPods, timeline?.activity?.mirroredRuns ?? []].map((pods) =>
-      seeMirrorPods(pods, { ...evidence, members }),
+      observeMirrorPods(pods, { ...evidence, members }),
     ),
-    timeline ? seeTimeline(timeline, { members }) : nothing,
-  ].reduce(joinSightings, nothing);
-  const [terms, silences] = [orderTerms(seen.terms), joinSilences(probed.silences, recorded.silences)];
-  const select = (member: MemberKey): MemberSightings => ({
+    timeline ? observeTimeline(timeline, { members }) : nothing,
+  ].reduce(joinObservations, nothing);
+  const [terms, silences] = [orderTerms(observed.terms), joinSilences(probed.silences, recorded.silences)];
+  const select = (member: MemberKey): MemberObservations => ({
     member,
-    runs: seen.runs.filter((run) => run.member === member),
+    runs: observed.runs.filter((run) => run.member === member),
     silences: silences.filter((silence) => silence.member === member),
     respondedMs: probed.runs.findLast((run) => run.member === member)?.toMs,
     terms,
@@ -81,7 +81,7 @@ export function judgePast(given: PastEvidence): RecentPast {
   const first = elections.find(({ term }) => term === firstTerm);
   const events = listRows({
     timeline,
-    members: [...new Set([...seen.runs, ...silences].map(({ member }) => member))].map(select),
+    members: [...new Set([...observed.runs, ...silences].map(({ member }) => member))].map(select),
     nameOf,
     voters: hasMembers ? findVoters(evidence).map(memberLabel) : [],
     memberCount: members.length,
@@ -113,7 +113,7 @@ export function judgePast(given: PastEvidence): RecentPast {
 export function judgeFilePast(timeline: RecentTimeline, nowMs: number): RecentPast {
   const toMs = findLastWriteMs(timeline, nowMs);
   const hour = { fromMs: toMs - recentMs, toMs };
-  const { runs, terms } = seeTimeline(timeline, { members: [] });
+  const { runs, terms } = observeTimeline(timeline, { members: [] });
   const members = [...Map.groupBy(runs, ({ member }) => member)].map(([member, own]) => ({
     member,
     runs: own,
@@ -139,7 +139,7 @@ const findLastWriteMs = (timeline: Timeline | undefined, nowMs: number): number 
   Math.min(nowMs, (timeline?.clock.samples.at(-1) ?? timeline?.clock.ceilings.at(-1))?.atMs ?? nowMs);
 
 /** A term begins after the leader of the term before it was last seen. */
-function orderTerms(terms: readonly SeenTerm[]): readonly SeenTerm[] {
+function orderTerms(terms: readonly ObservedTerm[]): readonly ObservedTerm[] {
   return terms.map((each, index) => {
     const before = terms[index - 1];
     const earliestMs = before?.heldUntilMs ?? before?.elected.earliestMs;
@@ -167,11 +167,11 @@ function toSince({ earliestMs = -Infinity, latestMs }: TimeBounds, nowMs: number
 
 function describeMember(
   member: MemberEvidence,
-  seen: MemberSightings,
+  observed: MemberObservations,
   events: readonly RecentEvent[],
   hour: Span,
 ): MemberPast {
-  const run = isRunning(member) ? seen.runs.findLast(({ toMs }) => toMs >= hour.toMs) : undefined;
+  const run = isRunning(member) ? observed.runs.findLast(({ toMs }) => toMs >= hour.toMs) : undefined;
   const own = events.filter(({ memberId }) => memberId === member.id);
   const outages = own.flatMap(({ kind, time, endMs }) =>
     kind === 'outage' && endMs !== undefined ? { fromMs: time.latestMs ?? endMs, toMs: endMs } : [],
@@ -179,7 +179,7 @@ function describeMember(
   return {
     id: member.id,
     name: memberLabel(member),
-    periods: listPeriods(seen, outages, hour),
+    periods: listPeriods(observed, outages, hour),
     starts: own.filter(isStart),
     upSince: run && { atMs: run.fromMs, precision: run.hasStart ? 'exact' : 'at-least' },
   };
@@ -195,7 +195,11 @@ function listTimelineSources(timeline: Timeline | undefined, hour: Span): readon
   return timeline ? [{ kind: timeline.origin.kind === 'log' ? 'wal' : 'history', fromMs }] : [];
 }
 
-function listMemberSources(evidence: ClusterEvidence, probed: Sightings, hour: Span): readonly PastSource[] {
+function listMemberSources(
+  evidence: ClusterEvidence,
+  probed: PastObservations,
+  hour: Span,
+): readonly PastSource[] {
   const recordedMs = (evidence.installations ?? []).flatMap(
     ({ runs }) => findValue(runs)?.runs[0]?.fromMs ?? [],
   );

@@ -1,4 +1,4 @@
-/** Makes the rows of the last hour from the members' sightings, the activity of Kubernetes, and the events of Raft. */
+/** Makes the rows of the last hour from the members' observations, the activity of Kubernetes, and the events of Raft. */
 
 import { minuteMs } from '../../../base/text/quantities.js';
 import { noActivity } from '../../../keyspace/history/recent/activity/activity.js';
@@ -8,6 +8,7 @@ import { firstTerm, type RecentEvent, recentMs } from '../../result/recent/recen
 import { listChangeEvents } from './change-events.js';
 import { groupEvents } from './group-events.js';
 import { listMemberOutages } from './member-outages.js';
+import type { MemberKey } from './observations.js';
 import { orderEvents } from './order-events.js';
 import {
   listNodeOutages,
@@ -18,12 +19,11 @@ import {
   listSilences,
   type Outage,
 } from './outages.js';
-import type { MemberSightings } from './periods.js';
-import type { MemberKey } from './sightings.js';
+import type { MemberObservations } from './periods.js';
 
 interface RowFacts {
   readonly timeline: RecentTimeline | undefined;
-  readonly members: readonly MemberSightings[];
+  readonly members: readonly MemberObservations[];
   nameOf(member: MemberKey): string;
   /** The names of the present voters. */
   readonly voters: readonly string[];
@@ -50,8 +50,8 @@ function listOutages(facts: RowFacts, soleUntilMs: number): readonly Outage[] {
   const activity = timeline?.activity ?? noActivity;
   const programs = listProgramOutages(activity);
   const context = { soleUntilMs, nowMs, reboots: listReboots(activity), programs };
-  const ofMembers = members.flatMap((seen) =>
-    listMemberOutages(seen, { ...context, name: nameOf(seen.member) }),
+  const ofMembers = members.flatMap((observed) =>
+    listMemberOutages(observed, { ...context, name: nameOf(observed.member) }),
   );
   const downs = ofMembers.filter(({ event, host = '' }) => event.kind === 'outage' && voters.includes(host));
   const changesMs = events.flatMap(({ kind, time }) => (kind === 'membership' ? (time.earliestMs ?? 0) : []));

@@ -1,8 +1,9 @@
-/** Puts the sightings of one member into words. */
+/** Puts the observations of one member into words. */
 
 import { minuteMs, secondMs } from '../../../base/text/quantities.js';
 import type { TimeBounds } from '../../../keyspace/history/timeline/timeline.js';
 import type { RecentEvent } from '../../result/recent/recent-past.js';
+import type { ObservedRun, Silence, Span } from './observations.js';
 import {
   createMoment,
   createOutage,
@@ -11,8 +12,7 @@ import {
   rebootCause,
   selectRebooted,
 } from './outages.js';
-import { listReigns, type MemberSightings } from './periods.js';
-import type { SeenRun, Silence, Span } from './sightings.js';
+import { listReigns, type MemberObservations } from './periods.js';
 
 interface MemberContext {
   readonly name: string;
@@ -29,9 +29,9 @@ const backOffMs = 6 * minuteMs;
 /** A new process does not respond at once, and its predecessor may still count as the leader. */
 const startupMs = 5 * secondMs;
 
-const findId = ({ member }: MemberSightings) => (typeof member === 'bigint' ? member : undefined);
+const findId = ({ member }: MemberObservations) => (typeof member === 'bigint' ? member : undefined);
 
-const holdsStart = ({ fromMs, toMs }: Span, run: SeenRun): boolean =>
+const holdsStart = ({ fromMs, toMs }: Span, run: ObservedRun): boolean =>
   run.hasStart && run.fromMs > fromMs - startupMs && run.fromMs < toMs + startupMs;
 
 /** The end of the run before a start, as far as a witness has seen it. */
@@ -42,7 +42,7 @@ interface Ending extends Pick<Outage, 'fromMs' | 'lateMs'> {
 
 const at = (atMs: number) => ({ earliestMs: atMs, latestMs: atMs });
 
-function findEnding({ runs, silences }: MemberSightings, run: SeenRun): Ending | undefined {
+function findEnding({ runs, silences }: MemberObservations, run: ObservedRun): Ending | undefined {
   const before = runs[runs.indexOf(run) - 1];
   if (before?.cause !== undefined && run.fromMs <= (before.downUntilMs ?? before.toMs + backOffMs)) {
     return { fromMs: before.toMs, cause: before.cause };
@@ -53,7 +53,7 @@ function findEnding({ runs, silences }: MemberSightings, run: SeenRun): Ending |
 
 /** A host that loses its power logs no end, and its peers notice that late. The Lease of its API server has the time. */
 function datePowerCut(
-  seen: Ending | undefined,
+  observed: Ending | undefined,
   startMs: number,
   { name, programs }: MemberContext,
 ): Ending | undefined {
@@ -65,33 +65,34 @@ function datePowerCut(
       fromMs < startMs &&
       startMs < toMs,
   );
-  const { fromMs = 0, lateMs = 0 } = seen ?? {};
-  const fits = seen === undefined || (lateMs > 0 && (server?.event.time.latestMs ?? 0) >= fromMs - lateMs);
-  return server !== undefined && fits ? { fromMs: server.fromMs, time: server.event.time } : seen;
+  const { fromMs = 0, lateMs = 0 } = observed ?? {};
+  const fits =
+    observed === undefined || (lateMs > 0 && (server?.event.time.latestMs ?? 0) >= fromMs - lateMs);
+  return server !== undefined && fits ? { fromMs: server.fromMs, time: server.event.time } : observed;
 }
 
 /** True if an earlier process ran, or the member was the leader before. */
-const hasRunBefore = ({ member, runs, terms }: MemberSightings, run: SeenRun): boolean =>
+const hasRunBefore = ({ member, runs, terms }: MemberObservations, run: ObservedRun): boolean =>
   run.isRestart === true ||
   run !== runs[0] ||
   listReigns(terms).some((reign) => reign.leaderId === member && reign.fromMs < run.fromMs - startupMs);
 
 /** Lists each start, and the outage before it. */
-function listStarts(seen: MemberSightings, context: MemberContext): readonly Outage[] {
+function listStarts(observed: MemberObservations, context: MemberContext): readonly Outage[] {
   const { name, soleUntilMs, reboots } = context;
-  const starts = seen.runs.flatMap((run) =>
+  const starts = observed.runs.flatMap((run) =>
     run.hasStart ? { run, fromMs: run.fromMs, toMs: run.fromMs } : [],
   );
   const rebooted = selectRebooted(starts, name, reboots);
   return starts.flatMap((start) => {
     const { run, toMs } = start;
     const hasRebooted = run.hasRebooted === true || rebooted.includes(start);
-    const witnessed = findEnding(seen, run);
+    const witnessed = findEnding(observed, run);
     const ending = hasRebooted ? datePowerCut(witnessed, toMs, context) : witnessed;
     const { fromMs = toMs, lateMs, time } = ending ?? {};
-    const kind = ending !== undefined || hasRebooted || hasRunBefore(seen, run) ? 'restart' : 'start';
+    const kind = ending !== undefined || hasRebooted || hasRunBefore(observed, run) ? 'restart' : 'start';
     const facts = {
-      memberId: findId(seen),
+      memberId: findId(observed),
       cause: hasRebooted ? rebootCause : ending?.cause,
       run: kind === 'restart' ? { program: 'etcd', host: name, endMs: fromMs } : undefined,
     };
@@ -127,7 +128,7 @@ function describeSilence({ witness }: Silence, name: string): string {
 
 /** The supervisor knows when and why the last run has ended. */
 function findStop(
-  { member, runs, terms, respondedMs = 0 }: MemberSightings,
+  { member, runs, terms, respondedMs = 0 }: MemberObservations,
   { fromMs }: Silence,
   name: string,
 ) {
@@ -150,15 +151,18 @@ function findStop(
 }
 
 /** Lists the silences that no start explains. The member may have run all the time, so it is not called down. */
-function listStops(seen: MemberSightings, { name, soleUntilMs, nowMs }: MemberContext): readonly Outage[] {
-  const facts: Pick<RecentEvent, 'kind' | 'memberId'> = { kind: 'stop', memberId: findId(seen) };
-  return seen.silences.flatMap((silence) => {
+function listStops(
+  observed: MemberObservations,
+  { name, soleUntilMs, nowMs }: MemberContext,
+): readonly Outage[] {
+  const facts: Pick<RecentEvent, 'kind' | 'memberId'> = { kind: 'stop', memberId: findId(observed) };
+  return observed.silences.flatMap((silence) => {
     const { fromMs, toMs, lateMs } = silence;
     if (toMs >= nowMs) {
-      const stop = findStop(seen, silence, name);
+      const stop = findStop(observed, silence, name);
       return stop === undefined ? [] : createMoment({ ...facts, ...stop }, name);
     }
-    if (seen.runs.some((run) => holdsStart(silence, run))) {
+    if (observed.runs.some((run) => holdsStart(silence, run))) {
       return [];
     }
     const topic = describeSilence(silence, name);
@@ -171,7 +175,7 @@ function listStops(seen: MemberSightings, { name, soleUntilMs, nowMs }: MemberCo
   });
 }
 
-export const listMemberOutages = (seen: MemberSightings, context: MemberContext): readonly Outage[] => [
-  ...listStarts(seen, context),
-  ...listStops(seen, context),
-];
+export const listMemberOutages = (
+  observed: MemberObservations,
+  context: MemberContext,
+): readonly Outage[] => [...listStarts(observed, context), ...listStops(observed, context)];

@@ -4,7 +4,7 @@ import { narrowBounds } from '../../../keyspace/history/timeline/time-bounds.js'
 import type { TimeBounds, TimelineMark } from '../../../keyspace/history/timeline/timeline.js';
 import { quorumSize } from '../../evidence/cluster/responding-members.js';
 import { isStart, type RecentEvent } from '../../result/recent/recent-past.js';
-import type { Span } from './sightings.js';
+import type { Span } from './observations.js';
 
 interface Order {
   readonly marks: readonly TimelineMark[];

@@ -8,7 +8,7 @@ import type { TimeBounds } from '../../../keyspace/history/timeline/timeline.js'
 import { quorumSize } from '../../evidence/cluster/responding-members.js';
 import { describeRecordedEnd, findContainerEnd } from '../../evidence/logs/runs.js';
 import type { RecentEvent } from '../../result/recent/recent-past.js';
-import type { Span } from './sightings.js';
+import type { Span } from './observations.js';
 
 /** An outage can explain those of a later level. A `moment` is a start or a stop without a known duration. */
 export const levels = ['quorum', 'member', 'api-server', 'silence', 'node', 'controller', 'moment'] as const;

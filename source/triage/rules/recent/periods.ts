@@ -1,17 +1,17 @@
 import type { MemberPeriod } from '../../result/recent/recent-past.js';
-import type { MemberKey, SeenRun, SeenTerm, Silence, Span } from './sightings.js';
+import type { MemberKey, ObservedRun, ObservedTerm, Silence, Span } from './observations.js';
 
-export interface MemberSightings {
+export interface MemberObservations {
   readonly member: MemberKey;
   /** The member's own runs and silences, oldest first. */
-  readonly runs: readonly SeenRun[];
+  readonly runs: readonly ObservedRun[];
   readonly silences: readonly Silence[];
   /** The last probe to which the member responded. */
   readonly respondedMs?: number | undefined;
-  readonly terms: readonly SeenTerm[];
+  readonly terms: readonly ObservedTerm[];
 }
 
-export const listReigns = (terms: readonly SeenTerm[]) =>
+export const listReigns = (terms: readonly ObservedTerm[]) =>
   terms.flatMap(({ leaderId, elected, heldUntilMs: toMs }) =>
     leaderId === undefined || elected.latestMs === undefined || toMs === undefined
       ? []
@@ -23,7 +23,7 @@ export const listReigns = (terms: readonly SeenTerm[]) =>
  * @param outages the times during which it was down before a start
  */
 export function listPeriods(
-  { member, runs, silences, terms }: MemberSightings,
+  { member, runs, silences, terms }: MemberObservations,
   outages: readonly Span[],
   hour: Span,
 ): readonly MemberPeriod[] {

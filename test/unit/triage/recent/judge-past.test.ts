@@ -16,7 +16,7 @@ import { listAllEvents, type RecentPast } from '../../../../source/triage/result
 import { summarizePast } from '../../../../source/triage/result/recent/summarize-past.js';
 import { judgePast } from '../../../../source/triage/rules/recent/judge-past.js';
 import { orderEvents } from '../../../../source/triage/rules/recent/order-events.js';
-import { addProbe } from '../../../../source/triage/rules/recent/probed-sightings.js';
+import { addProbe } from '../../../../source/triage/rules/recent/probed-observations.js';
 import { writeExamplePage } from '../../../support/etcd/example-page.js';
 import { tree } from '../../../support/hosts/searching.js';
 import {

@@ -1,4 +1,4 @@
-/** Sightings from the members' status and metrics. The inspector keeps them from one probe to the next. */
+/** Observations from the members' status and metrics. The inspector keeps them from one probe to the next. */
 
 import type { MemberMetrics } from '../../../etcd/metrics/member-metrics.js';
 import { findValue } from '../../../host/probe-result.js';
@@ -12,16 +12,16 @@ import {
 } from '../../evidence/cluster/responding-members.js';
 import { firstTerm, recentMs } from '../../result/recent/recent-past.js';
 import {
-  joinSightings,
+  joinObservations,
   keyOf,
-  type SeenRun,
-  type SeenTerm,
-  type Sightings,
+  type ObservedRun,
+  type ObservedTerm,
+  type PastObservations,
   type Silence,
   type Span,
-} from './sightings.js';
+} from './observations.js';
 
-export interface ProbedSightings extends Sightings {
+export interface ProbedObservations extends PastObservations {
   /** The times during which a member did not respond, oldest first. */
   readonly silences: readonly Silence[];
   readonly probedAtMs: number;
@@ -72,7 +72,7 @@ const hasLedBefore = (member: MemberEvidence, { members }: ClusterEvidence): boo
   findCurrentMetrics(member)?.peers.length === 0 &&
   (findValue(member.status)?.term ?? 0) > firstTerm;
 
-function seeRun(member: MemberEvidence, evidence: ClusterEvidence): SeenRun {
+function observeRun(member: MemberEvidence, evidence: ClusterEvidence): ObservedRun {
   const { probedAtMs } = evidence;
   const startMs = findStartMs(member);
   const connectedMs = findValue(member.status)?.connectedSinceMs || probedAtMs;
@@ -89,7 +89,7 @@ const joinMs = 5_000;
  * A leader was elected after its own start. A member that has counted only one leader has had this leader since it
  * started, or since a quorum has run.
  */
-function seeTerm(evidence: ClusterEvidence): SeenTerm | undefined {
+function observeTerm(evidence: ClusterEvidence): ObservedTerm | undefined {
   const { members, history, probedAtMs } = evidence;
   const leader = findLeader(listStatuses(evidence));
   if (leader === undefined) {
@@ -137,7 +137,7 @@ const isDown = (member: MemberEvidence): boolean =>
   (member.contact !== undefined ||
     ['unreachable', 'timeout', 'other-cluster'].includes(member.status.why.reason));
 
-function extendSilences(before: ProbedSightings | undefined, { members, probedAtMs }: ClusterEvidence) {
+function extendSilences(before: ProbedObservations | undefined, { members, probedAtMs }: ClusterEvidence) {
   const { silences = [] } = before ?? {};
   const down = members.filter(isDown).map(keyOf);
   const lasting = silences.filter(({ member, toMs }) => toMs === before?.probedAtMs && down.includes(member));
@@ -152,12 +152,15 @@ function extendSilences(before: ProbedSightings | undefined, { members, probedAt
 }
 
 /** Adds a probe. Kine has no members, and behind a proxy each status may come from another member. */
-export function addProbe(before: ProbedSightings | undefined, evidence: ClusterEvidence): ProbedSightings {
+export function addProbe(
+  before: ProbedObservations | undefined,
+  evidence: ClusterEvidence,
+): ProbedObservations {
   const { members, probedAtMs, history } = evidence;
   if (evidence.sqlStore !== undefined || evidence.isProxied === true) {
     return { runs: [], terms: [], silences: [], probedAtMs };
   }
-  const term = seeTerm(evidence);
+  const term = observeTerm(evidence);
   const oldestMs = probedAtMs - recentMs;
   const isRecent = ({ toMs }: Span): boolean => toMs >= oldestMs;
   // A restore begins the terms again.
@@ -168,9 +171,9 @@ export function addProbe(before: ProbedSightings | undefined, evidence: ClusterE
       (each) => (each.heldUntilMs ?? 0) >= termsMs && each.term <= (term?.term ?? Infinity),
     ),
   };
-  const runs = members.filter(isRunning).map((member) => seeRun(member, evidence));
+  const runs = members.filter(isRunning).map((member) => observeRun(member, evidence));
   return {
-    ...joinSightings(kept, { runs, terms: term ? [term] : [] }),
+    ...joinObservations(kept, { runs, terms: term ? [term] : [] }),
     silences: extendSilences(before, evidence).filter(isRecent),
     probedAtMs,
   };

@@ -1,4 +1,4 @@
-/** Sightings of runs and terms from the supervisors, etcd's log and the WAL. */
+/** Observations of runs and terms from the supervisors, etcd's log and the WAL. */
 
 import { findValue } from '../../../host/probe-result.js';
 import type { MirroredRun } from '../../../keyspace/history/recent/activity/activity.js';
@@ -9,16 +9,16 @@ import { listStatuses, memberLabel } from '../../evidence/cluster/responding-mem
 import { findLocal, findMemberOnHost, listLocalViews } from '../../evidence/host/own-member.js';
 import { findSharedView } from '../../evidence/host/shared-host.js';
 import { describeRecordedEnd, findContainerEnd, type LoggedLeader } from '../../evidence/logs/runs.js';
-import { findClockAheadMs } from './probed-sightings.js';
 import {
-  joinSightings,
+  joinObservations,
   keyOf,
+  type ObservedRun,
+  type ObservedTerm,
   overlaps,
-  type SeenRun,
-  type SeenTerm,
-  type Sightings,
+  type PastObservations,
   type Silence,
-} from './sightings.js';
+} from './observations.js';
+import { findClockAheadMs } from './probed-observations.js';
 
 /** Keeps the leaders of the present cluster. A restore begins the terms again, and keeps the members' ids. */
 function dropEarlierClusters(leaders: readonly LoggedLeader[], newestTerm: number): readonly LoggedLeader[] {
@@ -30,14 +30,14 @@ function dropEarlierClusters(leaders: readonly LoggedLeader[], newestTerm: numbe
   return kept.some(({ term }) => term > newestTerm) ? [] : kept;
 }
 
-type RecordedSightings = Sightings & { readonly silences: readonly Silence[] };
+type RecordedObservations = PastObservations & { readonly silences: readonly Silence[] };
 
 /** Joins the records of all local members. Several of them may have logged the same silence of a peer. */
-export const seeHostRecord = (evidence: ClusterEvidence): RecordedSightings =>
+export const observeHostRecord = (evidence: ClusterEvidence): RecordedObservations =>
   listLocalViews(evidence)
-    .map(seeMemberRecord)
+    .map(observeMemberRecord)
     .reduce((known, added) => ({
-      ...joinSightings(known, added),
+      ...joinObservations(known, added),
       silences: [
         ...known.silences,
         ...added.silences.filter((each) => !known.silences.some((other) => overlaps(each, other))),
@@ -45,7 +45,7 @@ export const seeHostRecord = (evidence: ClusterEvidence): RecordedSightings =>
     }));
 
 /** The log may also hold the runs of a member that this host had before. */
-function seeMemberRecord(evidence: ClusterEvidence): RecordedSightings {
+function observeMemberRecord(evidence: ClusterEvidence): RecordedObservations {
   const [record, member] = [findValue(findLocal(evidence)?.runs), findMemberOnHost(evidence)];
   if (record === undefined || member === undefined) {
     return { runs: [], terms: [], silences: [] };
@@ -54,7 +54,7 @@ function seeMemberRecord(evidence: ClusterEvidence): RecordedSightings {
     record.runs.findLastIndex(({ memberId }) => memberId && member.id && memberId !== member.id) + 1;
   const own = record.runs.slice(first);
   const runs = own.map(
-    ({ fromMs, toMs, isCut, end, bootId }, index): SeenRun => ({
+    ({ fromMs, toMs, isCut, end, bootId }, index): ObservedRun => ({
       member: keyOf(member),
       fromMs,
       toMs,
@@ -94,8 +94,11 @@ function seeMemberRecord(evidence: ClusterEvidence): RecordedSightings {
 }
 
 /** kubeadm names a member after its node. */
-export function seeMirrorPods(pods: readonly MirroredRun[], { members }: ClusterEvidence): Sightings {
-  const runs = pods.flatMap(({ program, node, lastRun }): SeenRun | [] => {
+export function observeMirrorPods(
+  pods: readonly MirroredRun[],
+  { members }: ClusterEvidence,
+): PastObservations {
+  const runs = pods.flatMap(({ program, node, lastRun }): ObservedRun | [] => {
     const member = members.find(({ name }) => name === node);
     const end = lastRun && findContainerEnd(lastRun);
     if (program !== 'etcd' || member === undefined || lastRun === undefined || end === undefined) {
@@ -109,11 +112,14 @@ export function seeMirrorPods(pods: readonly MirroredRun[], { members }: Cluster
 }
 
 /** The WAL has each start by the member's own clock, and the term of each election, but not its winner. */
-export function seeTimeline({ marks }: Timeline, { members }: Pick<ClusterEvidence, 'members'>): Sightings {
+export function observeTimeline(
+  { marks }: Timeline,
+  { members }: Pick<ClusterEvidence, 'members'>,
+): PastObservations {
   const starts = marks.filter(({ kind }) => kind === 'start');
   // A member that replaces another can take its name, but it has a new id.
   const newestBits = new Map(starts.map(({ facts, memberBits }) => [facts.member, memberBits]));
-  const runs = starts.flatMap((mark): SeenRun | [] => {
+  const runs = starts.flatMap((mark): ObservedRun | [] => {
     const { facts, time, memberBits } = mark;
     if (facts.member === undefined || time.earliestMs === undefined) {
       return [];
@@ -132,7 +138,7 @@ export function seeTimeline({ marks }: Timeline, { members }: Pick<ClusterEviden
     const atMs = time.earliestMs - (member ? findClockAheadMs(member) : 0);
     return { member: member ? keyOf(member) : label, fromMs: atMs, toMs: atMs, hasStart: true, mark };
   });
-  const terms = marks.flatMap((mark): SeenTerm | [] =>
+  const terms = marks.flatMap((mark): ObservedTerm | [] =>
     mark.kind === 'election' && mark.facts.term !== undefined && mark.facts.count === 1
       ? { term: mark.facts.term, leaderId: undefined, elected: mark.time, mark }
       : [],

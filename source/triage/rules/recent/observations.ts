@@ -24,7 +24,7 @@ export interface Silence extends Span {
 }
 
 /** One process of a member, and the time during which it provably ran. */
-export interface SeenRun extends Span {
+export interface ObservedRun extends Span {
   readonly member: MemberKey;
   /** True if the process started at `fromMs`. Otherwise it started at an unknown time before. */
   readonly hasStart: boolean;
@@ -40,7 +40,7 @@ export interface SeenRun extends Span {
 }
 
 /** A term that had a leader. */
-export interface SeenTerm {
+export interface ObservedTerm {
   readonly term: number;
   readonly leaderId: bigint | undefined;
   readonly elected: TimeBounds;
@@ -49,17 +49,17 @@ export interface SeenTerm {
   readonly mark?: TimelineMark | undefined;
 }
 
-export interface Sightings {
+export interface PastObservations {
   /** The runs of each member are in their order. */
-  readonly runs: readonly SeenRun[];
-  readonly terms: readonly SeenTerm[];
+  readonly runs: readonly ObservedRun[];
+  readonly terms: readonly ObservedTerm[];
 }
 
 /** Sources differ by this much about one start: the kernel gives the time of its boot in whole seconds. */
 const startSlackMs = 2_500;
 
-/** `added` may be a later sighting, or begin in the middle of a run. */
-function isSameRun(known: SeenRun, added: SeenRun): boolean {
+/** `added` may be a later observation, or begin in the middle of a run. */
+function isSameRun(known: ObservedRun, added: ObservedRun): boolean {
   if (known.member !== added.member) {
     return false;
   }
@@ -71,7 +71,7 @@ function isSameRun(known: SeenRun, added: SeenRun): boolean {
   return known.fromMs <= added.toMs && known.toMs >= added.fromMs + slackMs;
 }
 
-function joinRuns(known: SeenRun, added: SeenRun): SeenRun {
+function joinRuns(known: ObservedRun, added: ObservedRun): ObservedRun {
   const isKept = known.hasStart || (!added.hasStart && known.fromMs <= added.fromMs);
   const { fromMs, hasStart } = isKept ? known : added;
   // A process that was seen after its logged end is still stopping.
@@ -82,7 +82,7 @@ function joinRuns(known: SeenRun, added: SeenRun): SeenRun {
   return { member: known.member, fromMs, hasStart, toMs, cause, downUntilMs, isRestart, hasRebooted, mark };
 }
 
-const joinTerms = (known: SeenTerm, added: SeenTerm): SeenTerm => ({
+const joinTerms = (known: ObservedTerm, added: ObservedTerm): ObservedTerm => ({
   term: known.term,
   leaderId: known.leaderId ?? added.leaderId,
   elected: narrowBounds(known.elected, added.elected),
@@ -91,7 +91,7 @@ const joinTerms = (known: SeenTerm, added: SeenTerm): SeenTerm => ({
 });
 
 /** Joins what two sources say about the same run or term. The times of `known` are trusted more. */
-export function joinSightings(known: Sightings, added: Sightings): Sightings {
+export function joinObservations(known: PastObservations, added: PastObservations): PastObservations {
   const runs = [...known.runs];
   for (const run of added.runs) {
     const index = known.runs.findLastIndex((each) => isSameRun(each, run));
