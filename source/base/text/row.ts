@@ -14,7 +14,7 @@ export type Tone =
   | 'number'
   | 'keyword';
 
-/** A piece of text with one look. */
+/** A piece of text with one style. */
 export interface Span {
   readonly text: string;
   readonly tone?: Tone;

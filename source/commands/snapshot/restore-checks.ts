@@ -30,7 +30,7 @@ import { withProgress } from '../shared/progress.js';
 
 /**
  * Checks a restore into another directory on a member's host. It refuses nothing, because the restore may be a trial.
- * But Kubernetes' guide, for example, goes on to swap that directory for the member's.
+ * But Kubernetes' guide, for example, then swaps that directory for the member's.
  */
 export async function checkRestoreBesideMember(
   file: SnapshotFile,

@@ -32,7 +32,7 @@ interface Silence {
   cursor: Uint8Array;
   isProgressRequested: boolean;
   /** A change that was not delivered: when it was found, and how long the member may need to send it. */
-  change?: { readonly foundMs: number; readonly patienceMs: number };
+  change?: { readonly foundMs: number; readonly timeoutMs: number };
 }
 
 const intervalMs = 3_000;
@@ -42,9 +42,9 @@ const pauseFactor = 100;
 const pauseMaxMs = 60_000;
 
 /** etcd reads the previous value of each key before it sends the first event of a revision. */
-const patiencePerKeyMs = 0.5;
+const timeoutPerKeyMs = 0.5;
 /** A slow member gets this many times the duration of a check. */
-const patienceFactor = 10;
+const timeoutFactor = 10;
 /** About the time that it takes to find a stall. */
 const waitMinMs = 10_000;
 /** Each wait for the same revision is this many times the previous one. */
@@ -116,7 +116,7 @@ export class WatchVerifier {
 
   /**
    * Reports a stall unless the member may still be working, because a new stream makes it start that work again.
-   * One large revision holds up all watches of a stream, so the longest patience counts for all.
+   * One large revision holds up all watches of a stream, so the longest timeout counts for all.
    * @param changed the watches whose change was found by an earlier check
    */
   #reportStall(changed: readonly WatchCourse[], silent: readonly WatchCourse[], checkMs: number): void {
@@ -126,14 +126,14 @@ export class WatchVerifier {
       return;
     }
     const changes = stalled.flatMap((course) => this.#findChange(course) ?? []);
-    const patienceMs = Math.max(
+    const timeoutMs = Math.max(
       backoffFactor * getLastWaitMs(),
-      patienceFactor * checkMs,
-      ...changes.map((change) => change.patienceMs),
+      timeoutFactor * checkMs,
+      ...changes.map((change) => change.timeoutMs),
     );
     const nowMs = environment.nowMs();
     const waitedMs = nowMs - Math.min(...changes.map(({ foundMs }) => foundMs));
-    if (waitedMs >= patienceMs && nowMs - getLastFragmentMs() >= Math.max(waitMinMs, patienceMs)) {
+    if (waitedMs >= timeoutMs && nowMs - getLastFragmentMs() >= Math.max(waitMinMs, timeoutMs)) {
       onStalled(stalled, Math.max(waitMinMs, waitedMs));
     }
   }
@@ -174,8 +174,8 @@ export class WatchVerifier {
       const keys = await this.#countChanged(course, silence, revision);
       if (keys > 0) {
         const foundMs = environment.nowMs();
-        const patienceMs = Math.max(patiencePerKeyMs * keys, patienceFactor * (foundMs - startMs));
-        silence.change = { foundMs, patienceMs };
+        const timeoutMs = Math.max(timeoutPerKeyMs * keys, timeoutFactor * (foundMs - startMs));
+        silence.change = { foundMs, timeoutMs };
       }
     }
   }

@@ -314,7 +314,7 @@ const describeChosen = (chosen: ChosenInstance, { openHost }: ResolveInputs) => 
   readHost: (opened = openHost()) => chosen.readHost(opened),
 });
 
-/** Another cluster may respond at this host's old address. Only a diagnosis goes on, with an endpoint that fails. */
+/** Another cluster may respond at this host's old address. Only a diagnosis continues, with an endpoint that fails. */
 async function avoidTakenAddress(
   { source, endpoints: [own], settings }: FoundEtcd,
   etcd: HostEtcd | undefined,

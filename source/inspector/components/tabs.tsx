@@ -4,7 +4,7 @@ import { cutRow, rowWidth, span } from '../../base/text/rows.js';
 import { severitySign } from '../../base/text/severity-sign.js';
 import { Line } from './line.js';
 
-/** How many things in a pane need a look, and the severity of the worst. */
+/** How many things in a pane need attention, and the severity of the worst. */
 export interface TabCount {
   readonly count: number;
   readonly severity: 'warning' | 'critical';

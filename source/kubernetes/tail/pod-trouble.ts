@@ -165,7 +165,7 @@ function explainExit(
     return { severity, restarts, ...explainLoss(exit, events) };
   }
   const kill = findProbeKill(container, exit, events);
-  // `Completed` would read like a success, but this container was meant to go on.
+  // `Completed` would read like a success, but this container was meant to keep running.
   const ended = exit.reason === 'Completed' ? (waiting?.reason ?? 'ended') : exit.reason || 'Error';
   const reason = kill ? `${kill.probe}${kill.isProven ? '' : ' probably'} failed` : ended;
   const brief = kill ? (kill.isProven ? reason : `probably ${kill.probe}`) : describeExit(exit);

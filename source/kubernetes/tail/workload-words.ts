@@ -172,7 +172,7 @@ export const compareNames = (one: PodView, other: PodView): number =>
 export const areOutdated = (fold: readonly PodView[]): boolean => fold[0]?.isOutdated === true;
 
 /**
- * Returns the worst first, but new pods before old pods: they decide whether a rollout goes on.
+ * Returns the worst first, but new pods before old pods: they decide whether a rollout continues.
  * @param isByStatus true to fold only pods with the same status and colour
  */
 export function* foldTroubles(pods: readonly PodView[], isByStatus = false): Steps<readonly Fold[]> {

@@ -71,7 +71,7 @@ export async function probePeers(
   const isSound = ({ answer, hasConnection, isCalling, sharedAddress }: PeerRow): boolean =>
     answer.kind === 'member' && hasConnection !== false && isCalling !== false && sharedAddress === undefined;
   const hasLeader = findValue(own?.status)?.leader !== undefined;
-  // The young stream of a follower does not count at the first look, and only its calls prove a shared address.
+  // The young stream of a follower does not count at the first probe, and only its calls prove a shared address.
   const allPlaces = peers.flatMap(({ places }) => places);
   const mayShareAddress = peers.some(({ places }) => listSharedAddresses(places, allPlaces).length > 0);
   if (

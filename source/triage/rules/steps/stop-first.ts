@@ -128,7 +128,7 @@ export function stopMemberFirst<Id extends RuleId>(
   if (evidence === undefined || down === undefined) {
     return findings.map((finding) => keepParked(finding, evidence));
   }
-  // The finding about the last cause says how to go on.
+  // The finding about the last cause says how to continue.
   const hasOwnSteps = down.causes.some(hasCorrection);
   const first = hasOwnSteps && isAfterEtcd ? undefined : findings.find((each) => mayLetStart(each, down));
   return findings.map((finding) => {

@@ -16,7 +16,11 @@ import { startEtcd } from '../../../support/etcd/start-etcd.js';
 import { portsFor } from '../../../support/hosts/machine-ports.js';
 import { typeCommand } from '../../../support/program/type-command.js';
 
-const wishFor = (key: string, value: string | undefined, more: Partial<WriteRequest> = {}): WriteRequest => ({
+const createRequest = (
+  key: string,
+  value: string | undefined,
+  more: Partial<WriteRequest> = {},
+): WriteRequest => ({
   change: value === undefined ? 'delete' : 'put',
   key: Buffer.from(key),
   value: value === undefined ? undefined : Buffer.from(value),
@@ -51,13 +55,13 @@ for (const version of etcdVersions) {
     const client = connect(t, { endpoints: etcd.endpoints });
     const ports = await portsFor(t, client);
 
-    const create = await plan(client, wishFor('/config/a', 'one'));
+    const create = await plan(client, createRequest('/config/a', 'one'));
     assert.equal((await run(create, ports)).outcome, 'done');
     const again = await run(create, ports);
     assert.equal(again.outcome, 'failed');
     assert.match(again.message, /^\/config\/a changed at rev 2, so nothing was written$/u);
 
-    const write = await plan(client, wishFor('/config/a', 'two'));
+    const write = await plan(client, createRequest('/config/a', 'two'));
     await etcd.etcdctl('put', '/config/a', 'theirs');
     const lost = await run(write, ports);
     const conflict = lost.steps[0]?.write;
@@ -67,12 +71,12 @@ for (const version of etcdVersions) {
 
     const stale = await prepareWrite(
       { client, nowMs: Date.now },
-      wishFor('/config/a', 'x', { expected: 2 }),
+      createRequest('/config/a', 'x', { expected: 2 }),
       'test',
     );
     assert.equal(stale.kind, 'conflict');
 
-    const remove = await plan(client, wishFor('/config/a', undefined, { expected: 3 }));
+    const remove = await plan(client, createRequest('/config/a', undefined, { expected: 3 }));
     assert.equal((await run(remove, ports)).message, `done: Delete /config/a`);
     assert.equal(await read(client, '/config/a'), undefined);
   });
@@ -88,14 +92,14 @@ for (const version of etcdVersions) {
     const { id } = await client.lease.grant({ ttl: 600 });
     await client.kv.put({ key: Buffer.from('/leased'), value: Buffer.from('hunter1'), lease: id });
 
-    assert.equal((await run(await plan(client, wishFor('/leased', 'hunter2')), ports)).outcome, 'done');
+    assert.equal((await run(await plan(client, createRequest('/leased', 'hunter2')), ports)).outcome, 'done');
     assert.equal((await read(client, '/leased'))?.lease, id);
-    const detach = await plan(client, wishFor('/leased', 'hunter3', { lease: 0n }));
+    const detach = await plan(client, createRequest('/leased', 'hunter3', { lease: 0n }));
     assert.ok(detach.happens.some((sentence) => renderPlain(sentence).startsWith('It loses lease')));
     assert.equal((await run(detach, ports)).outcome, 'done');
     assert.equal((await read(client, '/leased'))?.lease, 0n);
 
-    const secret = wishFor('/vault/secrets/db', 'hunter4');
+    const secret = createRequest('/vault/secrets/db', 'hunter4');
     assert.equal((await run(await plan(client, secret), ports)).outcome, 'done');
 
     const log = await readFile(ports.audit.path, 'utf8');
@@ -120,7 +124,7 @@ for (const version of etcdVersions) {
     t.after(etcd.stop);
     const client = connect(t, { endpoints: etcd.endpoints });
     await client.kv.put({ key: Buffer.from('/a "b"'), value: Buffer.from('1') });
-    const { sameAs } = await plan(client, wishFor('/a "b"', `it's "2"`));
+    const { sameAs } = await plan(client, createRequest('/a "b"', `it's "2"`));
     assert.equal(sameAs.length, 1);
     for (const command of sameAs) {
       await typeCommand(commandText(command, noCommandFlags), version);

@@ -49,7 +49,7 @@ function logOf(...entries: readonly LogEntry[]): WatchLog {
   return log;
 }
 
-function sieveOf(log: WatchLog, filter: WatchFilter): IncrementalFilter {
+function createFilter(log: WatchLog, filter: WatchFilter): IncrementalFilter {
   const incrementalFilter = new IncrementalFilter(log, filter);
   incrementalFilter.judgeEntries();
   return incrementalFilter;
@@ -62,7 +62,7 @@ test('node: finds the pods of a node in Watch, and is only text for the command 
     return { ...change('/registry/pods/shop/web', 1, type), ...values };
   };
   const changes = [onNode('a'), onNode('ab'), onNode('a.example', 'deleted'), change('/locks/node:a', 2)];
-  const find = (text: string) => findLastShown(sieveOf(logOf(...changes), filterOf(text)), 3, 4);
+  const find = (text: string) => findLastShown(createFilter(logOf(...changes), filterOf(text)), 3, 4);
   assert.deepEqual(find('node:a'), [0, 2, 3]);
   assert.deepEqual(find('!node:a'), [1]);
   assert.deepEqual(find('node:ab,c'), [1]);
@@ -90,7 +90,7 @@ test('Watch finds every word of a row, and the command watch only keys and descr
     ['hello', [1]],
     ['nodes', [2]],
   ] as const) {
-    assert.deepEqual(findLastShown(sieveOf(logOf(...entries), filterOf(text)), 2, 3), shown, text);
+    assert.deepEqual(findLastShown(createFilter(logOf(...entries), filterOf(text)), 2, 3), shown, text);
     assert.ok(!entries.some((entry) => passes(entry, filterOf(text))), text);
   }
 });
@@ -237,14 +237,14 @@ describe('noise', () => {
   });
 });
 
-describe('a sieve', () => {
+describe('an incremental filter', () => {
   const keys = (count: number): readonly LoggedChange[] =>
     Array.from({ length: count }, (_, index) =>
       change(index % 2 === 0 ? `/a/${index}` : `/b/${index}`, index),
     );
 
   test('finds what is shown, and its neighbours', () => {
-    const incrementalFilter = sieveOf(logOf(...keys(6)), filterOf('/b/'));
+    const incrementalFilter = createFilter(logOf(...keys(6)), filterOf('/b/'));
     assert.deepEqual(findLastShown(incrementalFilter, 5, 10), [1, 3, 5]);
     assert.deepEqual(findLastShown(incrementalFilter, 4, 1), [3]);
     assert.equal(findNextShown(incrementalFilter, 4, -1), 3);
@@ -255,7 +255,7 @@ describe('a sieve', () => {
 
   test('counts what it hides of what is kept, not of what is gone', () => {
     const log = new WatchLog({ entries: 4, bytes: 100_000 });
-    const incrementalFilter = sieveOf(log, filterOf('/b/'));
+    const incrementalFilter = createFilter(log, filterOf('/b/'));
     for (const entry of keys(11)) {
       log.push(entry);
       incrementalFilter.judgeEntries();
@@ -271,7 +271,7 @@ describe('a sieve', () => {
     for (let revision = 0; revision < 200; revision += 1) {
       log.push({ ...change('/registry/pods/a/b', revision, 'created'), after: value });
     }
-    const incrementalFilter = sieveOf(log, filterOf('-by:nobody'));
+    const incrementalFilter = createFilter(log, filterOf('-by:nobody'));
     assert.ok(
       incrementalFilter.behind > 0 && incrementalFilter.behind < 200,
       `behind by ${incrementalFilter.behind}`,
@@ -286,7 +286,7 @@ describe('a sieve', () => {
 
   test('says what left the log before it was looked at', () => {
     const log = new WatchLog({ entries: 10, bytes: 100_000 });
-    const incrementalFilter = sieveOf(log, filterOf('/b/'));
+    const incrementalFilter = createFilter(log, filterOf('/b/'));
     for (const entry of keys(25)) {
       log.push(entry);
     }
