@@ -520,7 +520,7 @@ export const summarizeMembers = cacheLast(({ evidence, findings, foreign }: Memb
 function reasonOf(
   findings: readonly Finding[],
   severity: Finding['severity'],
-): Pick<ClusterSummary, 'reason' | 'otherReasons'> {
+): Pick<ClusterSummary, 'reason' | 'shortReason' | 'otherReasons'> {
   if (severity === 'ok') {
     const { ignored } = countFindings(findings);
     return ignored > 0 ? { reason: `healthy, ${ignored} ignored` } : {};
@@ -530,5 +530,5 @@ function reasonOf(
     return {};
   }
   const reason = severity === 'unknown' ? `${first.title} not known` : first.title;
-  return { reason, otherReasons: others.length };
+  return { reason, shortReason: first.titleParts?.statement, otherReasons: others.length };
 }

@@ -9,6 +9,8 @@ export interface ClusterSummary {
   readonly storeName?: string;
   /** The full title of the worst finding, if `health` is not ok. */
   readonly reason?: string | undefined;
+  /** The main statement of that title, if the title continues after it. */
+  readonly shortReason?: string | undefined;
   /** Number of other findings that are as severe. */
   readonly otherReasons?: number;
   readonly membersResponding: number | undefined;

@@ -11,6 +11,7 @@ import type { CauseId } from '../evidence/start/cause-ids.js';
 import type { LinkId } from './links.js';
 import type { RuleId } from './rule-id.js';
 import { isProblem, type Severity, sortWorstFirst } from './severity.js';
+import { buildTitle, type Title } from './title.js';
 import type { Trait } from './traits.js';
 
 /** Each list of rules adds its codes here by declaration merging, because this file must not import the rules. */
@@ -21,7 +22,7 @@ export interface CodeLists {
 export type FindingCode = CodeLists[keyof CodeLists];
 
 /** One result of a triage rule: what is wrong, why it matters and what to do next. */
-export interface Finding<Rule extends RuleId = RuleId> {
+export interface Finding<Rule extends RuleId = RuleId> extends Title {
   readonly rule: Rule;
   /** Names the kind of finding. It never changes, is unique among all rules, and is the anchor in the manual. */
   readonly code: FindingCode;
@@ -65,9 +66,8 @@ export interface Finding<Rule extends RuleId = RuleId> {
   readonly change?: FindingChange | undefined;
   /** The id of a `StartCause`. */
   readonly cause?: CauseId;
-  readonly title: string;
   /** Replaces the title in the inspector's top line. It is not in the JSON. */
-  readonly shortTitle?: string;
+  readonly shortTitle?: Title;
   /** The reason to care. Empty for an ok finding with nothing to add. */
   readonly why: string;
   /** The facts behind it. Empty when the title has them. */
@@ -162,7 +162,7 @@ export function ignoreWarnings<Id extends RuleId>(
   return sortWorstFirst(
     findings.map((finding) =>
       isAccepted(finding)
-        ? { ...finding, severity: 'ok', ignored: true, title: `ignored: ${finding.title}` }
+        ? { ...finding, severity: 'ok', ignored: true, ...buildTitle('ignored', finding.title) }
         : finding,
     ),
   );
@@ -193,7 +193,7 @@ export function joinUnknown<Rule extends RuleId>(
     const more = titles.length - joinedMax;
     const title =
       more > 1 ? `${titles.slice(0, joinedMax).join(', ')} and ${more} more checks` : titles.join(', ');
-    return group[0] === finding ? [{ ...finding, title }] : [];
+    return group[0] === finding ? [{ ...finding, ...buildTitle(title) }] : [];
   });
 }
 

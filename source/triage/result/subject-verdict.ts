@@ -6,6 +6,7 @@ import type { Diagnosis } from './diagnosis.js';
 import type { Finding } from './finding.js';
 import type { JudgedKubernetes, KubernetesCheck } from './kubernetes-check.js';
 import { essentialRules, findWorstSeverity, isEssential, type Severity } from './severity.js';
+import type { Title } from './title.js';
 import { findNewFault, isControlPlaneProven, isEtcdProven } from './verdict.js';
 
 /** The verdict about etcd, Kubernetes or backups in a few words. */
@@ -15,7 +16,8 @@ export interface SubjectVerdict {
   readonly word: string;
   /** The title of the worst finding, or the reason why the verdict is unknown. Otherwise the same as `word`. */
   readonly text: string;
-  readonly shortText?: Finding['shortTitle'];
+  /** The title of the worst finding for the inspector's top line. */
+  readonly shortTitle?: Title;
   /** The number of other findings that are as severe as the finding in `text`. */
   readonly others: number;
 }
@@ -81,7 +83,7 @@ function summarizeFindings(
     severity,
     word,
     text: worst.title,
-    ...(worst.shortTitle && { shortText: worst.shortTitle }),
+    shortTitle: worst.shortTitle ?? worst,
     others: alike.length - 1,
   };
 }

@@ -79,8 +79,9 @@ function clusterHealth(state: HealthState): Health {
 function describeEtcd(state: HealthState, summary: ClusterSummary): ShownVerdict {
   const { connection, nowMs } = state.ui;
   if (connection.kind === 'down' && connection.foreign === undefined) {
-    const text = `no response for ${formatAge(nowMs - connection.sinceMs)}`;
-    return { severity: 'critical', text, others: 0 };
+    const shortText = 'no response';
+    const text = `${shortText} for ${formatAge(nowMs - connection.sinceMs)}`;
+    return { severity: 'critical', text, shortText, others: 0 };
   }
   if (connection.kind === 'connecting') {
     const [first, ...others] = state.ui.facts?.endpoints ?? [];
@@ -97,7 +98,8 @@ function describeEtcd(state: HealthState, summary: ClusterSummary): ShownVerdict
     (each) => each.severity === severity && state.triage.findings.includes(each),
   );
   const others = Math.max(0, (summary.otherReasons ?? 0) - folded.length);
-  return { severity, text: safeText(summary.reason ?? words[severity]), others };
+  const shortText = summary.shortReason && safeText(summary.shortReason);
+  return { severity, text: safeText(summary.reason ?? words[severity]), shortText, others };
 }
 
 function describeKubernetes({ triage, staleness }: HealthState): ShownVerdict | undefined {
@@ -112,10 +114,11 @@ function describeKubernetes({ triage, staleness }: HealthState): ShownVerdict | 
   if (verdict.severity === 'ok' && hasUnhealthyObjects(triage.kubernetes)) {
     return { ...verdict, name: 'control plane' };
   }
-  return {
-    ...verdict,
-    text: verdict.severity === 'unknown' ? verdict.word : (verdict.shortText ?? verdict.text),
-  };
+  if (verdict.shortTitle !== undefined) {
+    const { title, titleParts } = verdict.shortTitle;
+    return { ...verdict, text: title, shortText: titleParts?.statement };
+  }
+  return verdict.severity === 'unknown' ? { ...verdict, text: verdict.word } : verdict;
 }
 
 /** Returns the health of etcd, or the health of Kubernetes if it is worse. */

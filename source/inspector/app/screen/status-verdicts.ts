@@ -6,6 +6,8 @@ import { isProblem, severityOrder } from '../../../triage/result/severity.js';
 import type { SubjectVerdict } from '../../../triage/result/subject-verdict.js';
 
 export type ShownVerdict = Pick<SubjectVerdict, 'severity' | 'text' | 'others'> & {
+  /** Replaces a `text` that does not fit. */
+  readonly shortText?: string | undefined;
   /** Replaces `etcd`, or `Kubernetes` where there is room. */
   readonly name?: string | undefined;
 };
@@ -20,29 +22,58 @@ function signRow({ severity }: ShownVerdict, text: string): Row {
 
 const nameWidthMin = 12;
 
-/** Cuts the middle of a long name if that is enough, and else leaves out whole words at the end. */
-function cutWords(text: string, room: number): string {
-  const words = text.split(' ');
-  const [name = ''] = words.filter((word) => /[-./]/u.test(word)).toSorted((a, b) => b.length - a.length);
-  const nameRoom = room - cellWidth(text) + cellWidth(name);
-  if (cellWidth(text) <= room || nameRoom >= nameWidthMin) {
-    return text.replace(name, () => cutMiddle(name, nameRoom));
+/** Returns the longest word that has the punctuation of a name or a path. */
+const findLongestName = (text: string): string | undefined =>
+  text
+    .split(' ')
+    .filter((word) => /[-./]/u.test(word))
+    .toSorted((one, other) => other.length - one.length)[0];
+
+/** Returns undefined if the text has no name, or if too little of the name would remain. */
+function cutName(text: string, room: number): string | undefined {
+  const name = findLongestName(text);
+  if (name === undefined) {
+    return undefined;
   }
-  // A figure says nothing without its unit.
-  return cutEnd(text, room + 1).replace(/(?: [\d.,]+)? \S*$|.…$/u, '…');
+  const nameRoom = room - cellWidth(text) + cellWidth(name);
+  return nameRoom < nameWidthMin ? undefined : text.replace(name, () => cutMiddle(name, nameRoom));
 }
 
-/** Shortens a long reason to the part before the colon, then by how long it has lasted, then by its words. */
-function fitReason({ text, others }: ShownVerdict, width: number): string {
-  const more = others > 0 ? ` +${others}` : '';
-  const room = Math.max(reasonWidthMin, width - more.length);
-  const [beginning = ''] = text.split(': ');
-  const timeless = beginning.replace(/ for (?:\d+[smhdy])+$/u, '');
-  return ([text, beginning].find((each) => cellWidth(each) <= room) ?? cutWords(timeless, room)) + more;
+/** The word that was cut, with a figure before it, because a figure says nothing without its unit. */
+const cutWord = /(?: [\d.,]+)? \S*$/u;
+/** A text without spaces has no word to drop. */
+const lastCharacter = /.…$/u;
+
+function dropLastWords(text: string, room: number): string {
+  // The additional cell may be the space after a word that fits exactly.
+  const cut = cutEnd(text, room + 1);
+  return cut.replace(cutWord.test(cut) ? cutWord : lastCharacter, '…');
+}
+
+/** Returns the first form that fits: the whole text, its short text, or that text with a shorter name or fewer words. */
+function shortenReason({ text, shortText = text }: ShownVerdict, room: number): string {
+  if (cellWidth(text) <= room) {
+    return text;
+  }
+  if (cellWidth(shortText) <= room) {
+    return shortText;
+  }
+  return cutName(shortText, room) ?? dropLastWords(shortText, room);
+}
+
+function fitReason(verdict: ShownVerdict, width: number): string {
+  const more = verdict.others > 0 ? ` +${verdict.others}` : '';
+  return shortenReason(verdict, Math.max(reasonWidthMin, width - more.length)) + more;
+}
+
+/** `etcd healthy`, but `etcd: no leader`. */
+function formatLabel(name: string, { text }: ShownVerdict): string {
+  const isOneWord = !text.includes(' ');
+  return isOneWord ? `${name} ` : `${name}: `;
 }
 
 function verdictRow(verdict: ShownVerdict, name: string | undefined, width = Number.POSITIVE_INFINITY): Row {
-  const label = name === undefined ? '' : `${name}${verdict.text.includes(' ') ? ':' : ''} `;
+  const label = name === undefined ? '' : formatLabel(name, verdict);
   return signRow(verdict, label + fitReason(verdict, width - rowWidth(signRow(verdict, label))));
 }
 

@@ -32,6 +32,7 @@ import {
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findServingOnHost } from '../../evidence/host/own-member.js';
 import { type Advice, type Finding, type FindingChange, joinSteps, listSteps } from '../../result/finding.js';
+import { buildTitle } from '../../result/title.js';
 import { hasTrait } from '../../result/traits.js';
 import { addNote, joinAdvice } from '../advice.js';
 import { isKubectlDown } from '../kubernetes/host/api-server-fault.js';
@@ -105,12 +106,12 @@ function blame(finding: Finding, change: Change, context: Context, detail?: Fact
       evidence: listFacts(detail, change.lines.length > 0 ? cite(change) : '', finding.evidence),
     };
   }
-  const own = finding.shortTitle ?? finding.title;
-  // A title names a cause after a colon. Without a cause, the evidence comes first, and must then name the program
-  // itself.
-  const facts = own.includes(': ')
-    ? [own, finding.evidence]
-    : [nameOwnLog(finding.evidence, partNames[context.part]), own];
+  const { title: own, titleParts } = finding.shortTitle ?? finding;
+  // If the title names no cause, the evidence comes first, and must then name the program itself.
+  const facts =
+    titleParts?.detail !== undefined
+      ? [own, finding.evidence]
+      : [nameOwnLog(finding.evidence, partNames[context.part]), own];
   // Somebody may have edited the file again, or for another reason, after the failure.
   const isLater = changedAtMs - (failedAtMs ?? changedAtMs) > 60_000;
   return {
@@ -119,8 +120,10 @@ function blame(finding: Finding, change: Change, context: Context, detail?: Fact
       ...summarize(change, 'cause'),
       workedUntilMs: Math.min(changedAtMs, failedAtMs === undefined || !isLater ? Infinity : failedAtMs),
     },
-    title: `${failure}${isLater ? ', and' : ' since'} ${nameFile(change)} was changed${isLater ? '' : ','} ${describeAge(changedAtMs, context)}`,
-    shortTitle: `${failure}: ${nameFile(change)} changed`,
+    ...buildTitle(
+      `${failure}${isLater ? ', and' : ' since'} ${nameFile(change)} was changed${isLater ? '' : ','} ${describeAge(changedAtMs, context)}`,
+    ),
+    shortTitle: buildTitle(failure, `${nameFile(change)} changed`),
     evidence: listFacts(cite(change), detail, ...facts.filter((fact) => fact !== failure)),
   };
 }
@@ -316,8 +319,8 @@ function explainByUnloaded(finding: Finding, change: UnloadedFile, context: Cont
   return {
     ...finding,
     change: summarize(change, 'not-loaded'),
-    title: `${partNames[part]} still uses the old ${nameFile(change)}, and must be restarted`,
-    shortTitle: `${partNames[part]} must be restarted`,
+    ...buildTitle(`${partNames[part]} still uses the old ${nameFile(change)}, and must be restarted`),
+    shortTitle: buildTitle(`${partNames[part]} must be restarted`),
     evidence: listFacts(
       `${locate(change)} was replaced ${describeAge(changedAtMs, context)}, but the process started ${describeAge(startedAtMs, context)}`,
       finding.title,

@@ -18,6 +18,7 @@ import {
 import type { Facts } from '../../evidence/facts.js';
 import { describeFillingLeases } from '../../evidence/writes/lease-space.js';
 import { wholeCluster } from '../../result/finding.js';
+import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import {
@@ -94,7 +95,10 @@ function isRemoved({ membership, members }: ClusterEvidence, { memberId }: Alarm
   return memberId !== 0n && membership.known && !members.some(({ id }) => id === memberId);
 }
 
-type Judgement = Pick<Verdict, 'title' | 'why' | 'next' | 'commands'> & { code: Code; evidence?: Facts };
+type Judgement = Pick<Verdict, 'title' | 'titleParts' | 'why' | 'next' | 'commands'> & {
+  code: Code;
+  evidence?: Facts;
+};
 
 function judgeNoSpace(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[]): Judgement {
   const owners = ownersOf(evidence, alarms);
@@ -106,26 +110,28 @@ function judgeNoSpace(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[
     why: 'only reads, deletes and compaction work until there is space and the alarm is disarmed',
     evidence: [`alarm NOSPACE of ${owners}`, ...describeQuotaUse(evidence)],
   } as const;
-  const title = isFull
-    ? `${owners} ${isOne ? 'is' : 'are'} out of space: writes are refused`
-    : alarms.every((alarm) => isRemoved(evidence, alarm))
-      ? 'a removed member left a NOSPACE alarm: writes are refused'
-      : `${owners} ${isOne ? 'has' : 'have'} space again, but NOSPACE is active: writes are refused`;
+  const leftOver = alarms.every((alarm) => isRemoved(evidence, alarm))
+    ? 'a removed member left a NOSPACE alarm'
+    : `${owners} ${isOne ? 'has' : 'have'} space again, but NOSPACE is active`;
+  const title = buildTitle(
+    isFull ? `${owners} ${isOne ? 'is' : 'are'} out of space` : leftOver,
+    'writes are refused',
+  );
   // etcd refuses to compact while the CORRUPT alarm is active. NOSPACE comes last, because etcd 3.4 and 3.5
   // accept writes as soon as it is disarmed, even while CORRUPT is active.
   if (hasAlarm(evidence, 'CORRUPT')) {
     const rest = isFull ? 'compact, defragment, and disarm NOSPACE last' : 'disarm NOSPACE';
-    return { ...common, title, next: ['resolve the CORRUPT alarm', rest] };
+    return { ...common, ...title, next: ['resolve the CORRUPT alarm', rest] };
   }
   const disarm = onExamined('disarm');
   if (!isFull) {
-    return { ...common, title, next: 'there is enough space: disarm the alarm', commands: [disarm] };
+    return { ...common, ...title, next: 'there is enough space: disarm the alarm', commands: [disarm] };
   }
   const smaller = findSmallerQuota(evidence);
   if (smaller !== undefined) {
     return {
       ...common,
-      title: `${describeSmallerQuota(smaller)}, and it is full: writes are refused`,
+      ...buildTitle(`${describeSmallerQuota(smaller)}, and it is full`, 'writes are refused'),
       why: 'the smallest quota stops all writes. The data fits the larger quota, so nothing has to be deleted',
       ...joinAdvice(
         adviseMissingVoters(evidence),
@@ -145,7 +151,7 @@ function judgeNoSpace(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[
       ...commands.slice(-1),
     ),
   );
-  return { ...common, title, ...advice };
+  return { ...common, ...title, ...advice };
 }
 
 /** A member that uses less than this share of its quota has free space again. */
@@ -181,9 +187,12 @@ function judgeCorrupt(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[
   const isNamed = alarms.every(({ memberId }) => memberId !== 0n);
   return {
     code: 'corrupt-alarm',
-    title: isNamed
-      ? `${ownersOf(evidence, alarms)} ${alarms.length === 1 ? 'holds' : 'hold'} different data: writes are refused`
-      : 'members hold different data: writes are refused',
+    ...buildTitle(
+      isNamed
+        ? `${ownersOf(evidence, alarms)} ${alarms.length === 1 ? 'holds' : 'hold'} different data`
+        : 'members hold different data',
+      'writes are refused',
+    ),
     why: isNamed
       ? 'the same read returns different data on different members. The alarm may name the wrong member, because etcd can assume that its leader is right'
       : 'the same read returns different data on different members. No majority holds the same data, so etcd names no member',

@@ -8,6 +8,7 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { type Difference, listDifferences, type SettingId } from '../../evidence/cluster/member-settings.js';
 import { findRespondingMembers, memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
 import { findSmallerQuota } from '../../evidence/cluster/storage.js';
+import { buildTitle } from '../../result/title.js';
 import { buildSubject, defineRule, type Verdict } from '../rule.js';
 import { adviseEqualQuota } from '../steps/raise-quota.js';
 import { isQuotaReported } from './storage.js';
@@ -39,7 +40,7 @@ function judgeDifferences(evidence: ClusterEvidence): readonly Verdict<Code>[] {
         severity: 'ok',
         code,
         ...buildSubject(odd.map(memberLabel)),
-        title: `the members differ in ${noun}: ${describeValues(first)}`,
+        ...buildTitle(`the members differ in ${noun}`, describeValues(first)),
         why,
         evidence: group.map(describeSource),
         next,

@@ -21,6 +21,7 @@ import {
   quorumSize,
 } from '../../evidence/cluster/responding-members.js';
 import { findLocal } from '../../evidence/host/own-member.js';
+import { buildTitle } from '../../result/title.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { commandsOf } from '../steps/member-commands.js';
 import { diskCheck } from './lag.js';
@@ -82,7 +83,7 @@ function reportNoLeader(members: number, term: number): Verdict<Code> {
   return {
     severity: 'critical',
     code: 'no-leader',
-    title: 'no leader: nothing can be written',
+    ...buildTitle('no leader', 'nothing can be written'),
     why: 'without a leader every write and every linearizable read fails; Kubernetes cannot change anything',
     evidence: `no leader in the status of ${formatCount(members, 'member')}, term ${formatNumber(term)}`,
     next: [
@@ -227,7 +228,7 @@ function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdict<'freq
   return [
     {
       severity: recent.length >= changesCritical ? 'critical' : 'warning',
-      title: `leader unstable: ${elections}${unexplained}`,
+      ...buildTitle('leader unstable', `${elections}${unexplained}`),
       ...causeOfElections,
       evidence: [
         moved,
@@ -318,7 +319,7 @@ function hasQuietLog(evidence: ClusterEvidence): boolean {
 function reportFrequentElections(counted: ElectionCount, isPresent: boolean): Verdict<'frequent-elections'> {
   return {
     severity: isPresent ? 'warning' : 'ok',
-    title: `${isPresent ? 'leader' : 'the leader has been'} unstable: ${formatElectionCount(counted)}`,
+    ...buildTitle(`${isPresent ? 'leader' : 'the leader has been'} unstable`, formatElectionCount(counted)),
     ...causeOfElections,
     evidence: `${counted.name} counted the elections since its start`,
   };

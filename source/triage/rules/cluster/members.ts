@@ -31,6 +31,7 @@ import { nameHostOf } from '../../evidence/host/shared-host.js';
 import { describeAbsence, isAnswering } from '../../evidence/peers/answers.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
 import { joinSteps } from '../../result/finding.js';
+import { buildTitle } from '../../result/title.js';
 import { explainMissedListener } from '../host/missed-listener.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from '../start/down-member.js';
@@ -223,7 +224,7 @@ function judgeMemberErrors(evidence: ClusterEvidence): readonly Verdict<'member-
       severity: 'warning',
       code: 'member-reports-error',
       ...buildSubject(group.map(({ member }) => memberLabel(member))),
-      title: `${names} ${group.length === 1 ? 'reports' : 'report'}: ${safeText(error)}`,
+      ...buildTitle(`${names} ${group.length === 1 ? 'reports' : 'report'}`, safeText(error)),
       why: 'the member itself reports a problem',
       evidence: 'errors in its status',
       next: message`read the log on ${nameHostOf(evidence, members, 'its host')}: ${commandsOf(evidence, members).log}`,

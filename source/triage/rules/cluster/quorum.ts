@@ -31,6 +31,7 @@ import { nameHostOf } from '../../evidence/host/shared-host.js';
 import { learnerProgress } from '../../evidence/membership/learner-progress.js';
 import { describeAbsence, isAnswering } from '../../evidence/peers/answers.js';
 import type { Advice } from '../../result/finding.js';
+import { buildTitle } from '../../result/title.js';
 import { defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { suggestWithoutQuorum } from '../start/down-member.js';
 import { describeLocalDown } from '../start/local-starts.js';
@@ -77,7 +78,10 @@ function judgeByPeerPorts(evidence: ClusterEvidence): Verdict<Code> | undefined 
   return {
     severity: 'critical',
     code: 'quorum-lost',
-    title: `quorum is lost: ${nameOf(down)} does not serve${names && `, and ${names} cannot be reached`}`,
+    ...buildTitle(
+      'quorum is lost',
+      `${nameOf(down)} does not serve${names && `, and ${names} cannot be reached`}`,
+    ),
     why: needsQuorum,
     evidence: [
       `a quorum needs ${needed} of ${formatCount(voters, 'voting member')}`,
@@ -129,9 +133,9 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin): Verdict<C
   return {
     severity: 'critical',
     code: isLost ? 'quorum-lost' : 'linearizable-reads-fail',
-    title: isLost
-      ? `${describeTunnelView(evidence) ?? 'quorum is lost'}: ${describeAbsence(evidence, silent)}`
-      : 'linearizable reads are not served',
+    ...(isLost
+      ? buildTitle(describeTunnelView(evidence) ?? 'quorum is lost', describeAbsence(evidence, silent))
+      : buildTitle('linearizable reads are not served')),
     why: needsQuorum,
     evidence:
       evidence.isProxied === true
@@ -221,10 +225,12 @@ function judgeEven(evidence: ClusterEvidence, count: number): Verdict<CountCode>
     severity: 'warning',
     code: 'even-member-count',
     ...(absent.length === 1 && { link: 'membership' }),
-    title:
-      absent.length === 1
-        ? `${absent.join()} is configured, but is not a member: the cluster has ${count} voting members`
-        : `an even number of voting members: ${count}`,
+    ...(absent.length === 1
+      ? buildTitle(
+          `${absent.join()} is configured, but is not a member`,
+          `the cluster has ${count} voting members`,
+        )
+      : buildTitle('an even number of voting members', String(count))),
     why: `${count} members survive ${formatCount(survives, 'failure')}, the same as ${formatCount(count - 1, 'member')}, so the extra member only adds a risk of failure`,
     evidence: [
       `a quorum needs ${quorumSize(count)} of ${count} members`,

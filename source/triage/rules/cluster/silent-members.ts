@@ -37,6 +37,7 @@ import { belongsHere, findSharedView, nameHostOf } from '../../evidence/host/sha
 import { describeAbsence, findPeerRow, isAnswering } from '../../evidence/peers/answers.js';
 import { listBrokenPaths } from '../../evidence/peers/broken-paths.js';
 import { type Advice, joinSteps } from '../../result/finding.js';
+import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { buildSubject, reportUnknown, type Verdict } from '../rule.js';
 import {
@@ -141,7 +142,7 @@ function judgeDownVoters(evidence: ClusterEvidence, down: Group<MemberEvidence>)
     severity: 'warning',
     code: 'member-down',
     ...buildSubject(down.map(memberLabel)),
-    title: `${describeAbsence(evidence, down)}${isLast ? ': the next failure stops the cluster' : ''}`,
+    ...buildTitle(describeAbsence(evidence, down), isLast ? 'the next failure stops the cluster' : undefined),
     why: 'a member counts for the quorum even when it is down. Until it is back, do not restart, defragment or upgrade another member',
     evidence: [
       ...describeFailures(down),
@@ -204,7 +205,7 @@ function reportConnected(members: readonly MemberEvidence[]): Verdict<Code> {
     severity: 'ok',
     code: 'member-behind-tunnel',
     ...buildSubject(members.map(memberLabel)),
-    title: `${namesOf(members)} ${verb}: connected to ${witnesses}`,
+    ...buildTitle(`${namesOf(members)} ${verb}`, `connected to ${witnesses}`),
     why: `${their} size, lag and disk are not judged, which is normal behind a tunnel or a load balancer`,
     evidence: describeOutOfReach(members),
     next: '',
@@ -264,7 +265,10 @@ function reportTlsFailure(evidence: ClusterEvidence, member: MemberEvidence): Ve
     severity: 'warning',
     subject: name,
     code: 'member-tls-failed',
-    title: `no TLS connection to ${name}${isNewIssuer ? ': its certificate has another issuer' : ''}`,
+    ...buildTitle(
+      `no TLS connection to ${name}`,
+      isNewIssuer ? 'its certificate has another issuer' : undefined,
+    ),
     why: 'it may run and vote, but clients that verify certificates cannot use it',
     evidence: describeFailures([member]),
     next: message`compare its certificate and its ${setting('trusted-ca-file')} with the certificates and the CA of the other members`,
@@ -324,7 +328,10 @@ function judgeAdded(evidence: ClusterEvidence, member: MemberEvidence): Verdict<
       ...judgeUnstarted(member, measureMargin(evidence).spare === 0),
       ...blameAddress(evidence, member),
       ...(isAnswering(evidence, member) && {
-        title: `not joined: the member added for ${safeText(member.peerUrls[0] ?? '')} answers only on the peer port`,
+        ...buildTitle(
+          'not joined',
+          `the member added for ${safeText(member.peerUrls[0] ?? '')} answers only on the peer port`,
+        ),
         next: examineRunning([member]),
         commands: [],
       }),
@@ -348,7 +355,10 @@ function judgeUnstarted(member: MemberEvidence, isLast: boolean): Verdict<Code> 
     code: 'member-never-started',
     link: 'membership',
     traits: ['about-absent-member'],
-    title: `never started: the member added for ${safeText(member.peerUrls[0] ?? 'an unknown peer URL')}`,
+    ...buildTitle(
+      'never started',
+      `the member added for ${safeText(member.peerUrls[0] ?? 'an unknown peer URL')}`,
+    ),
     why: member.isLearner
       ? 'etcd accepts no other learner while this learner is a member'
       : `it counts for the quorum already: ${isLast ? 'the next failure stops the cluster' : 'the cluster survives one failure fewer'}`,
@@ -372,7 +382,7 @@ function judgeUnstarted(member: MemberEvidence, isLast: boolean): Verdict<Code> 
 function blameAddress(
   evidence: ClusterEvidence,
   member: MemberEvidence,
-): Pick<Verdict, 'title' | 'evidence' | 'next' | 'commands'> | undefined {
+): Pick<Verdict, 'title' | 'titleParts' | 'evidence' | 'next' | 'commands'> | undefined {
   const { url = '', answer, rejected } = findPeerRow(evidence, member) ?? {};
   // A host that is up refuses the connection until its member starts.
   const isSilent = answer?.kind === 'silent' || answer?.kind === 'no-route';
@@ -383,7 +393,10 @@ function blameAddress(
   const removal = (condition: string) =>
     buildStep(`${condition}remove the member`, removalCommand(member.id ?? 0n));
   return {
-    title: `never started: ${isSilent ? 'this host cannot reach ' : ''}the member added for ${safeText(url)}`,
+    ...buildTitle(
+      'never started',
+      `${isSilent ? 'this host cannot reach ' : ''}the member added for ${safeText(url)}`,
+    ),
     ...(caller === undefined
       ? {
           evidence: 'a connection to that peer URL is neither accepted nor refused',
@@ -427,7 +440,10 @@ export function judgeRequiredUnstartedVoters(evidence: ClusterEvidence): readonl
           code: 'member-never-started',
           link: 'membership',
           traits: ['blames-no-file'],
-          title: `no quorum: ${formatList(urls)} ${urls.length === 1 ? 'was' : 'were'} added, and never started`,
+          ...buildTitle(
+            'no quorum',
+            `${formatList(urls)} ${urls.length === 1 ? 'was' : 'were'} added, and never started`,
+          ),
           why: 'a new voting member counts at once, and no member can be removed without a quorum',
           evidence: [
             `${isListed ? 'the cluster' : 'the data of this host'} lists ${voters} voting members, ${awaited.length} without a name`,

@@ -22,6 +22,7 @@ import {
 import { forecastFastFill, forecastFull, type Growth, roughTime } from '../../evidence/writes/forecast.js';
 import { listSteps } from '../../result/finding.js';
 import { isProblem } from '../../result/severity.js';
+import { buildTitle } from '../../result/title.js';
 import { buildSubject, defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { adviseMissingVoters, freeSpaceCommands } from '../steps/advised-commands.js';
 import { commandsOf } from '../steps/member-commands.js';
@@ -82,7 +83,7 @@ function blameSmallerQuota(evidence: ClusterEvidence, verdict: Verdict<Code>): V
     ? verdict
     : {
         ...verdict,
-        title: `${verdict.title}: ${describeSmallerQuota(smaller)}`,
+        ...buildTitle(verdict.title, describeSmallerQuota(smaller)),
         next: listSteps(
           adviseEqualQuota(evidence, smaller),
           verdict.code === 'quota-full-soon' ? verdict.next : '',
@@ -269,7 +270,7 @@ function judgeFragmentation(evidence: ClusterEvidence): readonly Verdict<'databa
       severity: bad.some(({ quotaUse = 1 }) => quotaUse >= harmfulQuotaUse) ? 'warning' : 'ok',
       ...(bad.length < all.length && buildSubject(bad.map(({ name }) => name))),
       code: 'database-fragmented',
-      title: `the database is fragmented: ${byteSize(total)} can be freed`,
+      ...buildTitle('the database is fragmented', `${byteSize(total)} can be freed`),
       why: 'the quota counts the whole file, with its free pages. A member with a smaller file also starts faster',
       evidence: figures.join(', '),
       next: 'when all members are healthy, defragment them one at a time, with the leader last',

@@ -12,6 +12,7 @@ import {
   type RespondingMember,
 } from '../../evidence/cluster/responding-members.js';
 import { listFacts } from '../../evidence/facts.js';
+import { buildTitle } from '../../result/title.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { cancelOldDowngrade } from '../steps/advised-commands.js';
 
@@ -98,7 +99,7 @@ function addClusterVersion(evidence: ClusterEvidence, verdict: Verdict<Code>): V
 const reportBlockedRestart = (): Verdict<Code> => ({
   severity: 'warning',
   code: 'downgrade-blocks-restart',
-  title: 'a downgrade to 3.4 is enabled: do not restart any member',
+  ...buildTitle('a downgrade to 3.4 is enabled', 'do not restart any member'),
   why: 'etcd 3.5 cannot perform that downgrade. A member that stops now starts neither with 3.5 nor with 3.4',
   evidence: 'the database of this host has the downgrade',
   ...cancelOldDowngrade,
@@ -115,7 +116,7 @@ function judgeDowngrade(all: readonly Running[], { major, minor }: Version): Ver
     return {
       severity: 'warning',
       code: 'downgrade-preparing',
-      title: `a downgrade to ${goal} is being prepared: do not start ${goal} yet`,
+      ...buildTitle(`a downgrade to ${goal} is being prepared`, `do not start ${goal} yet`),
       why: `the data still has the format of a newer version, and ${goal} does not start with it`,
       evidence: unprepared
         .map(({ member, status }) => `${memberLabel(member)} stores ${safeText(status.storageVersion ?? '')}`)
@@ -160,7 +161,7 @@ function judgeUpgrade(all: readonly Running[], oldest: number, newest: number): 
     return {
       ...common,
       code: 'upgrade-too-early',
-      title: `${upgrade}, and began too early: 3.${oldest}.${first.patch} comes first`,
+      ...buildTitle(`${upgrade}, and began too early`, `3.${oldest}.${first.patch} comes first`),
       why: first.why,
       next: [
         `upgrade no other member to 3.${newest} before ${namesOf(early)} ${early.length === 1 ? 'runs' : 'run'} 3.${oldest}.${first.patch} or later`,

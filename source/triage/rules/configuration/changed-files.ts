@@ -25,6 +25,7 @@ import {
 import { findPeerRow } from '../../evidence/peers/answers.js';
 import { formatPeerTable } from '../../evidence/peers/describe-table.js';
 import { type Finding, listSteps } from '../../result/finding.js';
+import { buildTitle } from '../../result/title.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { adviseRestart, listRestartObstacles } from './restart-obstacles.js';
 
@@ -56,7 +57,7 @@ function judgeChangedFiles(evidence: ClusterEvidence): readonly Verdict<Code>[] 
       code: 'restart-would-fail',
       link: 'none',
       subject: name,
-      title: `${name} cannot be restarted now: ${title}`,
+      ...buildTitle(`${name} cannot be restarted now`, title),
       evidence: listFacts(
         facts,
         changed && describeChanges(evidence, { ...changed, edited: [] }, changed.settings),
@@ -105,7 +106,7 @@ function judgeOldAuthority(
     severity: hasQuorum(evidence) ? 'warning' : 'critical',
     code: 'ca-file-not-loaded',
     subject: name,
-    title: `${name} refuses ${refused.join(', ')}: it has not loaded its new CAs`,
+    ...buildTitle(`${name} refuses ${refused.join(', ')}`, 'it has not loaded its new CAs'),
     why: 'etcd reads its certificates at each handshake, but its trusted CAs only at the start',
     evidence: listFacts(
       describeChanges(evidence, changed, [file]),

@@ -21,6 +21,7 @@ import {
   type StartCause,
 } from '../../evidence/start/cause.js';
 import type { Advice } from '../../result/finding.js';
+import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { describeCorrection } from '../start/correction.js';
@@ -106,7 +107,7 @@ function reportCause(evidence: ClusterEvidence, name: string, cause: StartCause)
     cause: cause.id,
     ...(cause.id === 'address-missing' && { traits: ['about-lost-address'] }),
     subject: name,
-    title: `${cause.realName ?? name}: ${cause.title}`,
+    ...buildTitle(cause.realName ?? name, cause.title),
     evidence: cause.evidence,
     ...adviseOnSetup(evidence, cause, isUnloaded(evidence, cause) ? failingStart : consequences[code]),
   };

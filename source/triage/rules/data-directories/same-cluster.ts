@@ -23,6 +23,7 @@ import { findHostEtcd, findLocal } from '../../evidence/host/own-member.js';
 import { findSurvivingSide, nameSide } from '../../evidence/split-brain/sides.js';
 import { describeDirectory } from '../../evidence/start/start-doubt.js';
 import { type Advice, joinSteps, listSteps } from '../../result/finding.js';
+import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, type Verdict } from '../rule.js';
 import { explainWipe } from '../steps/prevent-wipe.js';
@@ -68,10 +69,12 @@ export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict<Co
     {
       severity: 'critical',
       code: replacement === 're-initialized' ? 'cluster-reinitialized' : 'revision-went-back',
-      title:
-        replacement === 're-initialized'
-          ? `the cluster was re-initialized: the previous cluster had revision ${before}, this cluster has ${now}`
-          : `the data went back from revision ${before}, and is now at ${now}`,
+      ...(replacement === 're-initialized'
+        ? buildTitle(
+            'the cluster was re-initialized',
+            `the previous cluster had revision ${before}, this cluster has ${now}`,
+          )
+        : buildTitle(`the data went back from revision ${before}, and is now at ${now}`)),
       why: 'if nobody did this on purpose, data is lost although etcd is healthy: Kubernetes no longer knows its objects, and kubelets terminate pods that it does not know',
       evidence: [earlier, `now cluster ${hexId(evidence.clusterId ?? 0n)} at revision ${now}`],
       next: advice.next,

@@ -11,6 +11,7 @@ import { findClockProblem, isClockWrong, type ObservedClockProblem } from '../..
 import { findLocal } from '../../evidence/host/own-member.js';
 import { hasCauseTrait } from '../../evidence/start/cause.js';
 import { type Finding, listSteps } from '../../result/finding.js';
+import { buildTitle } from '../../result/title.js';
 import { hasTrait } from '../../result/traits.js';
 import { prefixSteps } from '../advice.js';
 import { defineRule, type Verdict } from '../rule.js';
@@ -59,7 +60,10 @@ export const reportClock = (problem: ObservedClockProblem) =>
   ({
     severity: 'critical',
     subject: 'this host',
-    title: `the clock of this host is ${problem.state}: it says ${formatClock(problem, problem.nowMs)}`,
+    ...buildTitle(
+      `the clock of this host is ${problem.state}`,
+      `it says ${formatClock(problem, problem.nowMs)}`,
+    ),
     why: 'good certificates look invalid by this clock. Certificates that are issued now would be invalid once it is corrected',
     evidence: problem.evidence,
     next: `leave the certificates as they are. Turn on time synchronization, or set the date with "date -s", and run triage again. If the date is right, ${problem.state === 'ahead' ? 'as in a resumed VM, let a time server confirm it, or reboot' : 'the clock was ahead earlier: let a time server confirm the date'}`,

@@ -13,6 +13,7 @@ import { type Finding, isAbout, wholeCluster } from '../../result/finding.js';
 import type { LinkId } from '../../result/links.js';
 import type { RuleId } from '../../result/rule-id.js';
 import { isProblem, sortWorstFirst } from '../../result/severity.js';
+import { buildTitle } from '../../result/title.js';
 import { mapAdvice } from '../advice.js';
 import { listStartable } from '../start/local-starts.js';
 import { aimAtMember } from '../steps/select-member.js';
@@ -95,7 +96,7 @@ function addName<Id extends RuleId>(finding: Finding<Id>, name: string): Finding
     return finding;
   }
   const subject = finding.subject === wholeCluster ? name : finding.subject;
-  return { ...finding, subject, title: `${name}: ${finding.title}` };
+  return { ...finding, subject, ...buildTitle(name, finding.title) };
 }
 
 /** Only a member that serves can prove the membership, which is the same for all. */

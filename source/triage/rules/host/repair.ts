@@ -3,6 +3,7 @@ import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { isHostOfCluster } from '../../evidence/host/own-member.js';
+import { buildTitle } from '../../result/title.js';
 import { defineRule, reportUnknown, type Verdict } from '../rule.js';
 
 export const repairRule = defineRule('repair', 'processes', ['repair-unfinished'], judgeRepair, {
@@ -37,7 +38,7 @@ function judgeRepair(evidence: ClusterEvidence): readonly Verdict<'repair-unfini
       code: 'repair-unfinished',
       severity: isDown ? 'critical' : 'warning',
       subject: 'this host',
-      title: `a repair ${processId === undefined ? 'is unfinished' : 'is running'}: ${title}`,
+      ...buildTitle(`a repair ${processId === undefined ? 'is unfinished' : 'is running'}`, title),
       why: 'other findings may only show the state between two of its steps',
       evidence: [`steps done: ${doneSteps} of ${steps}`, `next: ${nextStep ?? 'the check of the result'}`],
       ...(processId === undefined

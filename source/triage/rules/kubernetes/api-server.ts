@@ -18,6 +18,7 @@ import {
 } from '../../evidence/kubernetes/host-state.js';
 import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
 import { findRemovedNodes } from '../../evidence/kubernetes/node-lifecycle.js';
+import { buildLastingTitle } from '../../result/title.js';
 import { defineRule, type KubernetesVerdict, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { describeLastLogLine, showKubelet, showProgram } from '../steps/host-commands.js';
 import { isControllerDown } from './controllers.js';
@@ -158,7 +159,7 @@ function reportStaleLeases(evidence: KubernetesEvidence, writtenAtMs: number): V
   return {
     code: 'leases-not-renewed',
     severity: 'critical',
-    title: `no lease has been renewed for ${formatAge(evidence.probedAtMs - writtenAtMs)}`,
+    ...buildLastingTitle('no lease has been renewed', formatAge(evidence.probedAtMs - writtenAtMs)),
     why: 'all other findings about objects describe the cluster at the time of the last write',
     evidence: `the last lease was renewed at ${clockTime(writtenAtMs)}`,
     ...(isExplained
@@ -177,7 +178,7 @@ function reportStopped(evidence: KubernetesEvidence, stoppedAtMs: number): Verdi
   return {
     code: 'api-server-stopped',
     severity: 'critical',
-    title: `no API server has run for ${formatAge(probedAtMs - stoppedAtMs)}`,
+    ...buildLastingTitle('no API server has run', formatAge(probedAtMs - stoppedAtMs)),
     why: 'kubectl does not respond, and no pod is scheduled, replaced or updated; running containers continue. All other findings describe the cluster at the time when the API server stopped',
     evidence: [
       `the last lease was renewed at ${clockTime(stoppedAtMs)}`,
@@ -196,7 +197,10 @@ function reportCutOff(evidence: KubernetesEvidence, cutOffAtMs: number): Verdict
     code: 'api-server-cut-off',
     ...(findOutage(evidence) && { link: 'endpoint' }),
     severity: 'critical',
-    title: `the API server runs, but no node or controller has reached it for ${formatAge(evidence.probedAtMs - cutOffAtMs)}`,
+    ...buildLastingTitle(
+      'the API server runs, but no node or controller has reached it',
+      formatAge(evidence.probedAtMs - cutOffAtMs),
+    ),
     why: 'nodes and controllers cannot use the API server, so no pod is scheduled, replaced or updated. All other findings describe the cluster at the time when they lost contact',
     evidence: `the API server renews its own lease in etcd, but all other leases were last renewed at ${clockTime(cutOffAtMs)} or before`,
     next: 'check whether certificates have expired, whether the address that nodes use leads to the API server, and whether a webhook rejects Lease updates. The API server’s log shows the clients that it rejects',

@@ -5,6 +5,7 @@ import { changeWithKubectl } from '../../../messages/kubectl.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import type { ApiServiceEvidence, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { formatNames, serviceText } from '../../evidence/kubernetes/names.js';
+import { buildTitle } from '../../result/title.js';
 import { defineRule, reportInGrace, reportOk, type Verdict } from '../rule.js';
 import { findBundleFault, renewBundle } from './ca-bundle.js';
 import {
@@ -72,7 +73,10 @@ function report(group: Group<ApiServiceEvidence>, evidence: KubernetesEvidence):
     severity: 'warning',
     subject: safeText(serviceText(first.service)),
     object: { kind: 'apiservices', name: first.name },
-    title: `${group.length === 1 ? 'aggregated API' : `${group.length} aggregated APIs`} ${formatNames(names)} ${group.length === 1 ? 'does' : 'do'} not respond${fault === undefined ? '' : `: ${fault.title}`}`,
+    ...buildTitle(
+      `${group.length === 1 ? 'aggregated API' : `${group.length} aggregated APIs`} ${formatNames(names)} ${group.length === 1 ? 'does' : 'do'} not respond`,
+      fault?.title,
+    ),
     why: 'the resources of this API cannot be used, no namespace can be deleted, and kubectl is slow or reports discovery errors',
     evidence:
       backend === undefined

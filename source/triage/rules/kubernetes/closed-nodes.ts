@@ -13,10 +13,11 @@ import type {
 } from '../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import { cordonTaint, isLeaving, isNodeReady } from '../../evidence/kubernetes/node-lifecycle.js';
+import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import type { Verdict } from '../rule.js';
 
-type Explanation = Pick<Verdict, 'subject' | 'title' | 'next' | 'commands'>;
+type Explanation = Pick<Verdict, 'subject' | 'title' | 'titleParts' | 'next' | 'commands'>;
 
 const cordonReason = 'node(s) were unschedulable';
 const isTaintReason = (reason: string): boolean => /^node\(s\) had (?:untolerated )?taint/u.test(reason);
@@ -106,7 +107,7 @@ function explainCordon(nodes: readonly NodeEvidence[]): Explanation | undefined 
   const subject = nameNodes(cordoned);
   return {
     subject,
-    title: `${noNode}: ${subject} ${cordoned.length === 1 ? 'is' : 'are'} cordoned`,
+    ...buildTitle(noNode, `${subject} ${cordoned.length === 1 ? 'is' : 'are'} cordoned`),
     ...(usable === undefined
       ? buildStep(
           'add a node, or end the maintenance. Lifting a cordon helps only if the node is ready, is not being removed, and has no taint that the pods do not tolerate',
@@ -134,7 +135,10 @@ function explainTaints(nodes: readonly NodeEvidence[]): Explanation | undefined 
       !listTaints(node).some((taint) => isOfMaster(taint) || isOfController(taint)),
   );
   return {
-    title: `${noNode}: ${nameNodes(tainted)} ${tainted.length === 1 ? 'has' : 'have'} ${nameTaints(taints)}`,
+    ...buildTitle(
+      noNode,
+      `${nameNodes(tainted)} ${tainted.length === 1 ? 'has' : 'have'} ${nameTaints(taints)}`,
+    ),
     ...joinAdvice(
       buildStep(
         'find out why the nodes are tainted. If that is intended, the pods need a toleration or another node',
@@ -157,7 +161,7 @@ function explainTaints(nodes: readonly NodeEvidence[]): Explanation | undefined 
 function explainMasters(masters: readonly NodeEvidence[], isAutoscaled: boolean): Explanation {
   const removals = new Set(masters.flatMap(listTaints).map(({ key }) => `${key}-`));
   return {
-    title: `${noNode}: each node is a tainted master`,
+    ...buildTitle(noNode, 'each node is a tainted master'),
     ...(isAutoscaled
       ? { next: 'read the log of the autoscaler, to find out why no worker has joined' }
       : buildStep(

@@ -25,6 +25,7 @@ import { formatNames } from '../../evidence/kubernetes/names.js';
 import { findJoiningNodes, isLeaving, isNodeReady } from '../../evidence/kubernetes/node-lifecycle.js';
 import { listOverdueWork, listUnstartedPods } from '../../evidence/kubernetes/overdue-work.js';
 import { listLiveKinds } from '../../evidence/kubernetes/storage.js';
+import { buildLastingTitle, buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { showKubelet, showProgram } from '../steps/host-commands.js';
@@ -85,7 +86,7 @@ export const explainSandboxes = (pods: readonly PendingWork[], evidence: Kuberne
 function explainNoAddress(
   pods: readonly PendingWork[],
   evidence: KubernetesEvidence,
-): Pick<Verdict, 'title' | 'why' | 'evidence' | 'next' | 'commands' | 'traits'> | undefined {
+): Pick<Verdict, 'title' | 'titleParts' | 'why' | 'evidence' | 'next' | 'commands' | 'traits'> | undefined {
   const waiting = pods.filter(({ message }) => message?.includes('no IP addresses available in range set'));
   if (waiting.length === 0 || waiting.length < pods.length) {
     return undefined;
@@ -93,7 +94,7 @@ function explainNoAddress(
   const nodes = formatNames([...new Set(waiting.map(({ node }) => safeText(node)))]);
   const brief = waiting.map((pod) => ({ ...pod, message: findInnermostClause(pod.message ?? '') }));
   return {
-    title: `pods do not start on ${nodes}: no pod address is free`,
+    ...buildTitle(`pods do not start on ${nodes}`, 'no pod address is free'),
     why: 'host-local keeps a file for each address in use, and a file can outlive its pod',
     evidence: describeWaiting(brief, evidence),
     next: `on ${nodes}, compare the files in /var/lib/cni/networks with the sandboxes. Each file has the ID of its sandbox. Remove only the files whose sandbox is gone`,
@@ -309,7 +310,10 @@ function reportStuck(stuck: Group<Deletion>, nowMs: number): Result {
     code: 'deletion-stuck',
     severity: 'warning',
     subject: formatNames(stuck.map(({ name }) => safeText(name))),
-    title: `${stuck.length === 1 ? `${describe(first)} has` : `${formatCount(stuck.length, 'object')} have`} been Terminating for ${formatAge(nowMs - first.atMs)}`,
+    ...buildLastingTitle(
+      `${stuck.length === 1 ? `${describe(first)} has` : `${formatCount(stuck.length, 'object')} have`} been Terminating`,
+      formatAge(nowMs - first.atMs),
+    ),
     why: 'an object stays until its finalizers are removed, and its name cannot be reused',
     evidence: formatNames(stuck.map((each) => `${describe(each)} (${safeText(each.finalizers.join(', '))})`)),
     next: 'check whether the object is still in use, and whether the controller of its finalizer runs. Remove a finalizer by hand only if its controller is permanently gone, because Kubernetes then deletes the object and all that it owns',

@@ -23,6 +23,7 @@ import {
   isRetired,
   listUsedLeases,
 } from '../../evidence/kubernetes/silent-controllers.js';
+import { buildLastingTitle, buildTitle } from '../../result/title.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { adviseFirewall } from '../steps/firewall-advice.js';
 import { describeLastLogLine, showProgram } from '../steps/host-commands.js';
@@ -187,7 +188,9 @@ function judgeLocal(
     code,
     severity: isUnavailable ? 'critical' : 'warning',
     subject: thisHost,
-    title: `the ${what} of this host ${flag === undefined ? componentStates[state] : `fails: it rejects ${flag}`}`,
+    ...(flag === undefined
+      ? buildTitle(`the ${what} of this host ${componentStates[state]}`)
+      : buildTitle(`the ${what} of this host fails`, `it rejects ${flag}`)),
     why: isUnavailable ? why : `a ${what} still holds the lease, but one more failure may stop its work`,
     evidence: [
       ...fatal,
@@ -200,7 +203,7 @@ function judgeLocal(
       (fatal.length === 0 || needsOnlyStart(unit) ? adviseOnEnd(unit) : addRestart(advice, unit))),
     ...(state === 'blocked' && adviseFirewall(evidence.firewalls, 'the kubelet’s probes of this port')),
     ...(memoryKill && {
-      title: `the ${what} of this host ${killedForMemory}`,
+      ...buildTitle(`the ${what} of this host ${killedForMemory}`),
       ...explainMemoryKill(memoryKill, program, evidence),
     }),
   };
@@ -234,10 +237,11 @@ function reportSilent(lease: LeaseEvidence, evidence: KubernetesEvidence): Verdi
     code,
     severity,
     subject: lease.name,
-    title:
-      halt === undefined
-        ? `no ${what} has worked for ${silence}`
-        : `the ${what} had stopped ${silence} before ${halt === 'stopped' ? 'the API server did' : 'the other components lost contact with the API server'}`,
+    ...(halt === undefined
+      ? buildLastingTitle(`no ${what} has worked`, silence)
+      : buildTitle(
+          `the ${what} had stopped ${silence} before ${halt === 'stopped' ? 'the API server did' : 'the other components lost contact with the API server'}`,
+        )),
     why,
     evidence: [
       holder === '' ? 'its lease has no holder' : `the last active instance ran on ${holder}`,

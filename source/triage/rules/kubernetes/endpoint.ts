@@ -20,12 +20,13 @@ import { findOwnNodeName } from '../../evidence/kubernetes/host-state.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import { findSilentNodes } from '../../evidence/kubernetes/node-lifecycle.js';
 import type { Advice } from '../../result/finding.js';
+import { buildTitle, type Title } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import type { KubernetesVerdict } from '../rule.js';
 import { adviseFirewall } from '../steps/firewall-advice.js';
 import { showProgram } from '../steps/host-commands.js';
 
-type Cause = Advice & { readonly title: string };
+type Cause = Advice & Title;
 
 export const isUnresolved = (code: string): boolean => code === 'ENOTFOUND' || code === 'EAI_AGAIN';
 
@@ -45,7 +46,7 @@ export function judgeEndpoint(
   const isUsed =
     listCutOff(evidence).length > 0 || findSilentNodes(evidence).some(({ name }) => workers.has(name));
   const isOwnOldAddress = master !== undefined && master === findOwnNodeName(evidence) && !isOnHost;
-  const { title, next, commands = [] } = findCause(outage, evidence);
+  const { title, titleParts, next, commands = [] } = findCause(outage, evidence);
   const names = formatNames(ready.map(({ endpoint }) => endpoint));
   return [
     {
@@ -54,6 +55,7 @@ export function judgeEndpoint(
       severity: isUsed ? 'critical' : 'warning',
       traits: ['stops-no-program', ...(isOwnOldAddress ? (['follows-lost-address'] as const) : [])],
       title,
+      titleParts,
       why: isUsed
         ? 'kubectl and the nodes that use this endpoint are cut off; running containers continue'
         : 'kubeadm join fails, and so does each client that uses this endpoint',
@@ -215,7 +217,7 @@ function blameBalancer(endpoint: string, outage: Outage, evidence: KubernetesEvi
         : showService(relevant.name).slice(-1);
   if (culprit !== undefined) {
     return {
-      title: `${endpoint} is down: ${culprit.name} ${states[culprit.state]} on this host`,
+      ...buildTitle(`${endpoint} is down`, `${culprit.name} ${states[culprit.state]} on this host`),
       ...(steps.length > 0
         ? { next: `let ${culprit.name} run again`, commands: steps.map(({ command }) => command) }
         : { next: `correct the configuration of ${culprit.name}, and start it`, commands: show }),

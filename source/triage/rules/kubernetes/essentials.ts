@@ -10,6 +10,7 @@ import {
 } from '../../evidence/kubernetes/evidence.js';
 import { findRecentStart, hasJustStarted } from '../../evidence/kubernetes/host-state.js';
 import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
+import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { listJoining } from '../membership/joining.js';
 import { defineRule, type KubernetesVerdict, reportOk, type Verdict } from '../rule.js';
@@ -141,7 +142,7 @@ function judgeAddons({ missingDns, missingProxy, isKubeadm }: EssentialsEvidence
     code: 'cluster-dns-missing',
     // An upgraded cluster may have skipped the add-on before kubeadm recorded that.
     severity: missingDns.proof === 'binding' ? 'critical' : 'warning',
-    title: `cluster DNS is gone: no ${missingDns.objects.join(', no ')}`,
+    ...buildTitle('cluster DNS is gone', `no ${missingDns.objects.join(', no ')}`),
     why: 'pods cannot resolve the names of Services',
     evidence: describeProof(missingDns.proof, 'system:coredns'),
     ...reinstall('coredns', missingDns.isOfOtherTool),

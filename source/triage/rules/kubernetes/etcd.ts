@@ -3,6 +3,7 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findEtcdOutage } from '../../evidence/kubernetes/etcd-outage.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { nameStore } from '../../evidence/sql-store/store.js';
+import { buildTitle } from '../../result/title.js';
 import { defineRule, type Verdict } from '../rule.js';
 
 const codes = ['kube-etcd-down', 'kube-etcd-no-quorum', 'kube-etcd-alarm'] as const;
@@ -18,7 +19,7 @@ const unusable = 'kubectl fails, and no pod is scheduled, replaced or updated; r
 
 function describeOutage(
   etcd: ClusterEvidence,
-): (Pick<Verdict, 'title' | 'why'> & { code: Code }) | undefined {
+): (Pick<Verdict, 'title' | 'titleParts' | 'why'> & { code: Code }) | undefined {
   const outage = findEtcdOutage(etcd);
   switch (outage?.kind) {
     case undefined:
@@ -26,11 +27,15 @@ function describeOutage(
     case 'silent':
       return { code: 'kube-etcd-down', title: `${nameStore(etcd)} does not respond`, why: unusable };
     case 'no-quorum':
-      return { code: 'kube-etcd-no-quorum', title: 'etcd refuses writes: it has no quorum', why: unusable };
+      return {
+        code: 'kube-etcd-no-quorum',
+        ...buildTitle('etcd refuses writes', 'it has no quorum'),
+        why: unusable,
+      };
     case 'alarm':
       return {
         code: 'kube-etcd-alarm',
-        title: `etcd refuses writes: alarm ${outage.alarms.join(' and ')}`,
+        ...buildTitle('etcd refuses writes', `alarm ${outage.alarms.join(' and ')}`),
         why: 'kubectl cannot create or change objects, no lease is renewed, and no pod is scheduled or replaced; running containers continue',
       };
   }

@@ -8,6 +8,7 @@ import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence, NamespaceEvidence } from '../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import { isControllerSilent } from '../../evidence/kubernetes/silent-controllers.js';
+import { buildLastingTitle } from '../../result/title.js';
 import { defineRule, type Verdict } from '../rule.js';
 import { showObjects } from '../steps/view-commands.js';
 
@@ -46,7 +47,7 @@ function judgeNamespaces(evidence: KubernetesEvidence): readonly Verdict<'namesp
       severity: 'warning',
       subject: formatNames(names),
       object: { kind: 'namespaces', name: group[0].name },
-      title: `${count} been Terminating for ${formatAge(longest)}`,
+      ...buildLastingTitle(`${count} been Terminating`, formatAge(longest)),
       why: 'the name of the namespace cannot be reused, and its remaining objects may continue to run and incur costs',
       ...findCause(group[0], isManagerAway),
     };

@@ -26,6 +26,7 @@ import {
   hasBeenReady,
   nodeStartMs,
 } from '../../evidence/kubernetes/node-lifecycle.js';
+import { buildLastingTitle, buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, reportInGrace, reportOk, type Verdict } from '../rule.js';
 import { showKubelet } from '../steps/host-commands.js';
@@ -124,8 +125,10 @@ function reportSilent(silent: readonly LeaseEvidence[], evidence: KubernetesEvid
   const isAll = silent.length === all && all > 1;
   const masters = new Set(evidence.nodes.items.flatMap(({ name, isMaster }) => (isMaster ? [name] : [])));
   const verb = halt !== undefined ? 'had' : isAll || silent.length === 1 ? 'has' : 'have';
-  const before =
-    halt === undefined ? '' : ` when the API server ${halt === 'stopped' ? 'stopped' : 'was cut off'}`;
+  const nodes = silent.length === 1 ? `node ${names[0]}` : `${silent.length} of ${all} nodes`;
+  const statement = isAll ? `no node ${verb} reported` : `${nodes} ${verb} not reported`;
+  const duration = isAll ? formatAge(Math.min(...ages)) : formatAges(ages);
+  const haltVerb = halt === 'stopped' ? 'stopped' : 'was cut off';
   return {
     code: isAll ? 'all-nodes-not-reporting' : 'node-not-reporting',
     severity:
@@ -133,9 +136,9 @@ function reportSilent(silent: readonly LeaseEvidence[], evidence: KubernetesEvid
         ? 'critical'
         : 'warning',
     subject: formatNames(names),
-    title: isAll
-      ? `no node ${verb} reported for ${formatAge(Math.min(...ages))}${before}`
-      : `${silent.length === 1 ? `node ${names[0]}` : `${silent.length} of ${all} nodes`} ${verb} not reported for ${formatAges(ages)}${before}`,
+    ...(halt === undefined
+      ? buildLastingTitle(statement, duration)
+      : buildTitle(`${statement} for ${duration} when the API server ${haltVerb}`)),
     why: isAll
       ? 'Kubernetes does not know which pods run, and does not evict any'
       : `${silent.length === 1 ? 'its' : 'their'} pods may be gone or cut off; after five minutes they are evicted and replaced on other nodes, if their volumes allow it`,

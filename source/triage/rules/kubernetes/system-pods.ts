@@ -21,6 +21,7 @@ import {
 import { isControllerSilent } from '../../evidence/kubernetes/silent-controllers.js';
 import type { Advice } from '../../result/finding.js';
 import { isProblem } from '../../result/severity.js';
+import { buildTitle } from '../../result/title.js';
 import { defineRule, reportOk, type Verdict } from '../rule.js';
 import { isThisNode } from '../steps/host-commands.js';
 import { showObjects } from '../steps/view-commands.js';
@@ -156,12 +157,15 @@ function reportPods(group: Group<PodEvidence>, evidence: KubernetesEvidence): Ve
   ].filter((part) => part !== '');
   // The status of a deleted pod whose containers have ended is not Terminating.
   const plainState = status === 'Terminating' ? 'its grace period has ended' : `its status is ${state}`;
-  const [code, stateText] = describeState(state, group.length);
+  const [code, stateText, detail] = describeState(state, group.length);
   return {
     code,
     severity: 'warning',
     subject: formatNames(names),
-    title: `${group.length === 1 ? `${safeText(namespace)}/${names[0]}` : `${group.length} pods of ${safeText(namespace)}/${safeText(workloadOf(name))}`} ${stateText}`,
+    ...buildTitle(
+      `${group.length === 1 ? `${safeText(namespace)}/${names[0]}` : `${group.length} pods of ${safeText(namespace)}/${safeText(workloadOf(name))}`} ${stateText}`,
+      detail,
+    ),
     why: whySystemPodsMatter,
     evidence: details.length === 0 ? plainState : details.map(safeText),
     object: { kind: 'pods', namespace, name },
@@ -220,7 +224,7 @@ function advise(pod: PodEvidence, evidence: KubernetesEvidence): Advice {
   };
 }
 
-function describeState(status: string, count: number): readonly [Code, string] {
+function describeState(status: string, count: number): readonly [Code, text: string, status?: string] {
   const verb = (one: string, many: string): string => (count === 1 ? one : many);
   if (status === 'Running') {
     return ['system-pod-not-ready', `${verb('is', 'are')} running but not ready`];
@@ -229,8 +233,8 @@ function describeState(status: string, count: number): readonly [Code, string] {
     return ['system-pod-terminating', `${verb('is', 'are')} stuck terminating`];
   }
   return startingStatus.test(status)
-    ? ['system-pod-pending', `${verb('has', 'have')} not started: ${status}`]
-    : ['system-pod-failing', `${verb('fails', 'fail')}: ${status}`];
+    ? ['system-pod-pending', `${verb('has', 'have')} not started`, status]
+    : ['system-pod-failing', verb('fails', 'fail'), status];
 }
 
 const whySystemPodsMatter =

@@ -14,6 +14,7 @@ import type {
 } from '../../evidence/kubernetes/evidence.js';
 import { formatNames, serviceText } from '../../evidence/kubernetes/names.js';
 import type { Advice } from '../../result/finding.js';
+import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, type KubernetesVerdict, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { showObjects } from '../steps/view-commands.js';
@@ -223,7 +224,7 @@ function reportBundle(
     severity: isRequired ? 'critical' : 'warning',
     subject: safeText(configuration),
     object: { kind: kind.toLowerCase(), name: configuration },
-    title: `${nameWebhooks(group)} cannot be called: ${fault.title}`,
+    ...buildTitle(`${nameWebhooks(group)} cannot be called`, fault.title),
     why: isRequired
       ? rejects.join('; ')
       : `the API server accepts ${describeResources(group)} without the webhook’s checks and edits`,
@@ -249,7 +250,10 @@ function reportConversionBundle([group, fault]: Failing<ConversionEvidence, Bund
     severity: 'warning',
     subject: safeText(first.definition),
     object: { kind: 'crd', name: first.definition },
-    title: `the conversion webhook of ${formatNames(group.map(({ definition }) => safeText(definition)))} cannot be called: ${fault.title}`,
+    ...buildTitle(
+      `the conversion webhook of ${formatNames(group.map(({ definition }) => safeText(definition)))} cannot be called`,
+      fault.title,
+    ),
     why: unconverted,
     evidence: fault.evidence,
     next: renewBundle,
@@ -272,7 +276,7 @@ function reportService(
     severity: effects.length > 0 ? 'critical' : 'warning',
     subject: safeText(serviceText(backend.service)),
     object: { kind: group[0].kind.toLowerCase(), name: group[0].configuration },
-    title: `${nameWebhooks(group)} cannot be called: changes are rejected`,
+    ...buildTitle(`${nameWebhooks(group)} cannot be called`, 'changes are rejected'),
     why: [`the API server rejects ${describeResources(group)} until the webhook responds`, ...effects].join(
       '; ',
     ),

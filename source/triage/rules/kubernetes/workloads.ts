@@ -19,6 +19,7 @@ import type {
 } from '../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import { isProblem } from '../../result/severity.js';
+import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, reportInGrace, reportOk, type Verdict } from '../rule.js';
 import { showObjects } from '../steps/view-commands.js';
@@ -114,7 +115,7 @@ function judgeShared(
   return {
     ...blockage,
     subject: nameWorkloads(overdue),
-    title: `pods of ${formatCount(all.workloads, 'workload')} do not start: ${safeText(first.cause)}`,
+    ...buildTitle(`pods of ${formatCount(all.workloads, 'workload')} do not start`, safeText(first.cause)),
     why: 'these workloads share one cause, so it probably lies outside them',
     evidence: describeWait(group, nowMs),
     next: 'fix this cause. The pods then start by themselves',
@@ -131,7 +132,7 @@ function judgeFlood({ firstRecent: first, all, overdue }: BlockedGroup): Blockag
   return {
     ...blockage,
     subject: workloadName,
-    title: `${workloadName} keeps creating pods that fail: ${safeText(cause)}`,
+    ...buildTitle(`${workloadName} keeps creating pods that fail`, safeText(cause)),
     why: 'each failed pod is replaced at once and stays in etcd, which loads the whole control plane',
     evidence: [quoteLine(first), `at least ${formatCount(all.pods, 'pod')} have failed`],
     ...joinAdvice(

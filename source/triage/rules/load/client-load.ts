@@ -5,6 +5,7 @@ import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { type BusyLoad, busyCoresMin, measureBusyLoad } from '../../evidence/load/busy-members.js';
+import { buildTitle } from '../../result/title.js';
 import { defineRule, type Verdict } from '../rule.js';
 import { describeClients, formatCores } from './culprits.js';
 
@@ -38,7 +39,7 @@ function reportLoad(
     code: 'client-load',
     subject: name,
     ...((cpuCores ?? 0) >= busyCoresMin && { explainsSlowness: true }),
-    title: `heavy client load on ${name}: ${figure}`,
+    ...buildTitle(`heavy client load on ${name}`, figure),
     why: 'large or frequent requests take CPU time and memory from the requests of all other clients',
     evidence: [
       `in ${duration(seconds * 1000)}: ${figures.join(', ')}`,

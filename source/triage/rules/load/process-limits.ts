@@ -8,6 +8,7 @@ import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findLocal, findMemberOnHost, findServingOnHost } from '../../evidence/host/own-member.js';
 import { reservedFiles } from '../../evidence/load/shortage.js';
 import { isOutOfConnections } from '../../evidence/start/cause.js';
+import { buildTitle } from '../../result/title.js';
 import { buildSubject, defineRule, reportOk, type Verdict } from '../rule.js';
 import { adviseOnCause } from '../start/correction.js';
 
@@ -32,7 +33,7 @@ function judgeOpenFiles(evidence: ClusterEvidence): readonly Verdict<'open-files
       link: 'member',
       traits: ['blames-no-file'],
       subject: memberLabel(own),
-      title: `${memberLabel(own)}: ${cause.title}`,
+      ...buildTitle(memberLabel(own), cause.title),
       why: 'existing connections continue, but new clients at that address get no response',
       evidence: cause.evidence,
       next: adviseOnCause(cause, findLocal(evidence)?.etcd).next,

@@ -9,6 +9,7 @@ import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findMemberOnHost, findOwnLog } from '../../evidence/host/own-member.js';
 import { nameHostOf } from '../../evidence/host/shared-host.js';
 import type { Stall } from '../../evidence/load/stalls.js';
+import { buildTitle } from '../../result/title.js';
 import { adviseOnDefragmentations, defragmentationImpact } from '../logs/slow-requests.js';
 import { defineRule, type Verdict } from '../rule.js';
 import { commandsOf } from '../steps/member-commands.js';
@@ -49,7 +50,7 @@ function judgeDefragmentation(evidence: ClusterEvidence): readonly Verdict<'defr
       code: 'defragmenting',
       link: 'member',
       subject: name,
-      title: `${name} does not serve: a defragmentation is in progress`,
+      ...buildTitle(`${name} does not serve`, 'a defragmentation is in progress'),
       why: defragmentationImpact,
       evidence: signs,
       next: waitForDefragmentation,

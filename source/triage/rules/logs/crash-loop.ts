@@ -8,6 +8,7 @@ import { chainFacts, type Facts } from '../../evidence/facts.js';
 import { findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
 import { type FailedRun, failureWindowMs, type LogEvidence } from '../../evidence/logs/evidence.js';
 import { findEndingLimit } from '../../evidence/logs/unit-limit.js';
+import { buildTitle } from '../../result/title.js';
 import { defineRule, type Verdict } from '../rule.js';
 import { messageAdvice } from '../start/message-advice.js';
 import { commandsOf } from '../steps/member-commands.js';
@@ -67,7 +68,9 @@ function judgeCrashLoop(evidence: ClusterEvidence): readonly Verdict<Code>[] {
       severity: isLooping ? 'warning' : 'ok',
       code: isLooping ? 'member-keeps-crashing' : 'member-restarted',
       subject: name,
-      title: `${name} ${isLooping ? 'keeps crashing: it was' : 'serves again, and was'} restarted ${count} times${span}`,
+      ...(isLooping
+        ? buildTitle(`${name} keeps crashing`, `it was restarted ${count} times${span}`)
+        : buildTitle(`${name} serves again, and was restarted ${count} times${span}`)),
       why: isLooping
         ? 'each restart breaks the watches of its clients, and may cause an election'
         : 'unless they were intended, the restarts return until their cause is corrected',
@@ -103,7 +106,9 @@ function reportStops(
     severity: 'warning',
     code: 'member-keeps-stopping',
     subject: name,
-    title: `${name} keeps being stopped${cgroupConflict === undefined ? ' by the kubelet' : ': the cgroup drivers differ'}`,
+    ...(cgroupConflict === undefined
+      ? buildTitle(`${name} keeps being stopped by the kubelet`)
+      : buildTitle(`${name} keeps being stopped`, 'the cgroup drivers differ')),
     why: `it serves now, but was restarted ${count} times, and its last run was stopped soon after its start`,
     evidence: cgroupConflict ?? lastEnd,
     next:

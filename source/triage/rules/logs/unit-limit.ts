@@ -11,6 +11,7 @@ import { findRestartCost } from '../../evidence/cluster/restart-cost.js';
 import { findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
 import type { RecordedUnit } from '../../evidence/logs/runs.js';
 import { findEndedRun, findEndingLimit } from '../../evidence/logs/unit-limit.js';
+import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, type Verdict } from '../rule.js';
 
@@ -42,7 +43,10 @@ function judgeUnitLimit(evidence: ClusterEvidence): readonly Verdict<'unit-ends-
       severity: 'warning',
       code: 'unit-ends-member',
       subject: memberLabel(member),
-      title: `${memberLabel(member)} serves, but systemd will end it: ${safeText(unit.name)}.service ${cause}`,
+      ...buildTitle(
+        `${memberLabel(member)} serves, but systemd will end it`,
+        `${safeText(unit.name)}.service ${cause}`,
+      ),
       why: 'each end breaks the connections of its clients, and may cause an election',
       evidence: [
         ...facts,

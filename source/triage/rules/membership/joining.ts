@@ -3,6 +3,7 @@ import { isUnstarted, memberLabel } from '../../evidence/cluster/responding-memb
 import { findOwnLog } from '../../evidence/host/own-member.js';
 import { findPeerRow } from '../../evidence/peers/answers.js';
 import { type Finding, isAbout } from '../../result/finding.js';
+import { buildTitle } from '../../result/title.js';
 
 /** The members that were added within the last minute, as far as this host's log shows. */
 export const listJoining = (evidence: ClusterEvidence): readonly MemberEvidence[] =>
@@ -25,6 +26,6 @@ export function downgradeJoinWarning<F extends Finding>(evidence: ClusterEvidenc
       : finding.code === 'even-member-count';
   });
   return isExcused && finding.severity === 'warning'
-    ? { ...finding, severity: 'ok', link: undefined, title: `a member is joining: ${finding.title}` }
+    ? { ...finding, severity: 'ok', link: undefined, ...buildTitle('a member is joining', finding.title) }
     : finding;
 }

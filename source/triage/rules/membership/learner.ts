@@ -11,6 +11,7 @@ import {
 } from '../../evidence/cluster/responding-members.js';
 import { findDownMember, needsClusterData } from '../../evidence/host/down-member.js';
 import { learnerProgress } from '../../evidence/membership/learner-progress.js';
+import { buildTitle } from '../../result/title.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { dataGapAdvice, promotionCommand, removalCommand } from '../steps/advised-commands.js';
 
@@ -51,7 +52,7 @@ function judgeOnlyLearners(evidence: ClusterEvidence): Verdict<Code> | undefined
     subject: name,
     code: 'only-learner-responds',
     link: 'consensus',
-    title: `connected only to a learner: ${name}`,
+    ...buildTitle('connected only to a learner', name),
     why: 'a learner serves only snapshots and serializable reads, which may be stale. Without writes, watches and the member list, the cluster cannot be judged',
     evidence: findFailure(evidence.membership) ?? '',
     next: `name the voting members with --endpoints. If ${name} should become a voting member, triage then shows when it is ready`,
@@ -71,7 +72,7 @@ function judgeLearnerMember(evidence: ClusterEvidence, learner: RespondingMember
       severity: 'warning',
       subject: name,
       code: 'learner-stuck',
-      title: `learner ${name} lacks data: do not promote it`,
+      ...buildTitle(`learner ${name} lacks data`, 'do not promote it'),
       why: 'etcd would promote it, because it compares only Raft indexes. Its clients would then miss keys',
       evidence: progress.dataGap,
       next: dataGapAdvice,

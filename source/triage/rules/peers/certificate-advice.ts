@@ -10,6 +10,7 @@ import { findPeerTable, listReachedMembers } from '../../evidence/peers/answers.
 import { listBrokenPaths } from '../../evidence/peers/broken-paths.js';
 import type { CertificateRefusal } from '../../evidence/peers/evidence.js';
 import { listSteps } from '../../result/finding.js';
+import { buildTitle } from '../../result/title.js';
 import type { PathAdvice, Subject } from './path-subject.js';
 
 const trustedCa = setting('peer-trusted-ca-file');
@@ -128,7 +129,7 @@ export function adviseOnHangUp({ evidence, names, hosts, choose }: Subject): Pat
   const hangs = `${names} ${choose('hangs', 'hang')} up after the TLS handshake`;
   if (calls?.isRejected === true) {
     return {
-      title: `${hangs}: the peer certificate of this host lacks its source address ${calls.source}`,
+      ...buildTitle(hangs, `the peer certificate of this host lacks its source address ${calls.source}`),
       next: message`add ${calls.source} to the SANs of ${certificate}, or route the calls so that they come from ${calls.advertised}`,
     };
   }

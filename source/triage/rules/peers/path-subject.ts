@@ -2,8 +2,9 @@ import type { Group } from '../../../base/collections.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import type { BrokenPath } from '../../evidence/peers/broken-paths.js';
 import type { Advice } from '../../result/finding.js';
+import type { Title } from '../../result/title.js';
 
-export type PathAdvice = Advice & { readonly title: string };
+export type PathAdvice = Advice & Title;
 
 /** The broken paths of one kind, with the words that name their members. */
 export interface Subject {

@@ -77,12 +77,13 @@ export function judgePeerPaths(evidence: ClusterEvidence): readonly Verdict<Code
       return [];
     }
     const group = [first, ...rest] as const;
-    const { title, ...advice } = adviseOnPaths(evidence, group);
+    const { title, titleParts, ...advice } = adviseOnPaths(evidence, group);
     return {
       severity: isHarmless(group) ? 'warning' : 'critical',
       code: codeByStep[first.fault.step],
       ...buildSubject(group.map(({ member }) => memberLabel(member))),
       title,
+      titleParts,
       why: isWorking
         ? 'the cluster has a quorum, so no data is at risk. But each member needs a path to and from each peer'
         : 'the other members may still run and have all data, so a recovery here could create a second cluster',

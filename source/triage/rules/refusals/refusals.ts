@@ -13,6 +13,7 @@ import type { LoggedRefusal, RefusedUser } from '../../evidence/logs/evidence.js
 import { isHarmful, type Refusal } from '../../evidence/refusals/count.js';
 import { findLastingRefusals, hasOutage } from '../../evidence/refusals/lasting.js';
 import type { Advice } from '../../result/finding.js';
+import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { buildSubject, defineRule, type Verdict } from '../rule.js';
 
@@ -44,7 +45,10 @@ function judgeRefusals(evidence: ClusterEvidence): readonly Verdict<'requests-re
       severity: harmful.length > 0 ? 'warning' : 'ok',
       code: 'requests-refused',
       ...names,
-      title: `${names.subject} ${verb} ${formatShare(first)} ${first.method} requests: ${safeText(first.code)}`,
+      ...buildTitle(
+        `${names.subject} ${verb} ${formatShare(first)} ${first.method} requests`,
+        safeText(first.code),
+      ),
       why: 'etcd responds, but a client keeps getting errors',
       evidence: [
         ...shown.map(describeCounts),

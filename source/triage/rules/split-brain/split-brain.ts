@@ -12,6 +12,7 @@ import {
   nameSide,
   type SplitBrain,
 } from '../../evidence/split-brain/sides.js';
+import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { buildSubject, defineRule, type Verdict } from '../rule.js';
 import { suggestRecover } from '../steps/advised-commands.js';
@@ -63,10 +64,12 @@ function reportChoice(split: SplitBrain): Verdict<Code> {
     severity: 'critical',
     code: 'second-cluster',
     ...buildSubject(rivals.flatMap(listNames)),
-    title:
+    ...buildTitle(
+      'split brain',
       only !== undefined && more.length === 0
-        ? `split brain: ${describeRunning(only)} as a second cluster`
-        : `split brain: the members run as ${rivals.length + 1} clusters`,
+        ? `${describeRunning(only)} as a second cluster`
+        : `the members run as ${rivals.length + 1} clusters`,
+    ),
     why: 'each side accepts writes that the other side never gets. The majority is not automatically right',
     evidence: describeSides(split),
     ...joinAdvice(
@@ -95,7 +98,7 @@ function judgeRival(own: ClusterSide, rival: Rival, isManaged: boolean): Verdict
       ...common,
       severity: 'critical',
       code: 'second-cluster-without-data',
-      title: `split brain: ${describeRunning(rival)} as a second cluster`,
+      ...buildTitle('split brain', `${describeRunning(rival)} as a second cluster`),
       why: `${wiped} started without the cluster’s data, and clients see different data at different endpoints`,
       next: message`on the host of ${wiped}, check that the disk of the data directory is mounted. If the data is lost, ${isManaged ? managedJoin : message`run there: ${onOtherHost('rejoin')}`}`,
     };

@@ -11,6 +11,7 @@ import { lacksInodes, usableBytes } from '../../evidence/disk/disk-space.js';
 import { formatFacts } from '../../evidence/facts.js';
 import { backlogRevisions, describeSqlSize, nameStore } from '../../evidence/sql-store/store.js';
 import type { Severity } from '../../result/severity.js';
+import { buildLastingTitle, buildTitle } from '../../result/title.js';
 import { describeFailures } from '../cluster/silent-members.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { showUsage } from '../steps/view-commands.js';
@@ -84,7 +85,7 @@ function judgeDatabase(evidence: ClusterEvidence): ResponseVerdict {
     : {
         severity: 'warning',
         code: 'sql-no-writes',
-        title: `${name} serves reads, but Kubernetes has not written for ${formatAge(idleMs)}`,
+        ...buildLastingTitle(`${name} serves reads, but Kubernetes has not written`, formatAge(idleMs)),
         why: 'either every write fails, or no API server runs. kubectl may still show objects',
         evidence: 'the age of the newest Lease, by the clock of this host',
         next: 'look for "database is locked" in the log of its service: a slow disk causes that, and so does another program that has the database open',
@@ -159,7 +160,7 @@ function judgeCompaction({ sqlStore, host }: ClusterEvidence): readonly Verdict<
     {
       severity: 'warning',
       code: 'sql-compaction-behind',
-      title: `compaction does not keep up: ${kept}`,
+      ...buildTitle('compaction does not keep up', kept),
       why: 'every old version stays a row, so the database grows and every list gets slower',
       evidence: [
         `at least ${formatNumber(backlogRevisions)} of them are older than ${formatAge(backlogAgeMs)}`,
@@ -188,7 +189,7 @@ function judgeSize(evidence: ClusterEvidence): Verdict<'sql-database-large'> | u
   return {
     severity: 'warning',
     code: 'sql-database-large',
-    title: `the database is large: ${byteSize(usedBytes)}`,
+    ...buildTitle('the database is large', byteSize(usedBytes)),
     why: `${nameStore(evidence)} has no quota, so it grows until the disk is full, and lists and compaction get slower`,
     evidence: size,
     next: 'see which objects fill the database, and delete unneeded objects with kubectl. If the objects are much smaller than the database, old versions fill it',
@@ -207,7 +208,7 @@ function judgeWal({ host }: ClusterEvidence): Verdict<'sql-wal-large'> | undefin
   return {
     severity: 'warning',
     code: 'sql-wal-large',
-    title: `the WAL of the database is large: ${byteSize(files.value.walBytes)}`,
+    ...buildTitle('the WAL of the database is large', byteSize(files.value.walBytes)),
     why: 'long queries have kept SQLite from completing its checkpoints. The file does not shrink while the service runs',
     evidence: `the size of ${safeText(databaseFile)}-wal`,
     next: 'never remove that file: it holds the newest writes. A restart of the service empties it, and interrupts the API server for that time',

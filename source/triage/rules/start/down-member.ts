@@ -59,6 +59,7 @@ import {
   listStartDoubts,
 } from '../../evidence/start/start-doubt.js';
 import { type Advice, joinSteps, listSteps } from '../../result/finding.js';
+import { buildTitle } from '../../result/title.js';
 import { addNote } from '../advice.js';
 import type { Verdict } from '../rule.js';
 import { describeReplacement, replacementCommand, suggestRecover } from '../steps/advised-commands.js';
@@ -91,7 +92,10 @@ export function judgeDownMember(
     code,
     link,
     subject: nameOf(down),
-    title: `${nameOf(down)} ${isWaiting ? 'runs, but serves no client' : state}${isLast && isVoter ? ': the next failure stops the cluster' : ''}`,
+    ...buildTitle(
+      `${nameOf(down)} ${isWaiting ? 'runs, but serves no client' : state}`,
+      isLast && isVoter ? 'the next failure stops the cluster' : undefined,
+    ),
     why: describeImpact(evidence, down, hasQuorum),
     evidence: [
       down.member && findFailure(down.member.status)?.replace(/\.$/u, ''),
@@ -116,10 +120,9 @@ function describeLostCluster(evidence: ClusterEvidence): Partial<Verdict<HostMem
   return {
     severity: 'critical',
     traits: ['about-other-data'],
-    title:
-      chooseDataSide(sides) === own
-        ? `${name} has the data: ${names} began again as an empty cluster`
-        : `${name} has other data than ${names}`,
+    ...(chooseDataSide(sides) === own
+      ? buildTitle(`${name} has the data`, `${names} began again as an empty cluster`)
+      : buildTitle(`${name} has other data than ${names}`)),
     why: `clients read and write a cluster that lacks the data of ${name}. A start of ${name} next to it can destroy that data`,
     evidence: describeLocalMembers(evidence),
   };

@@ -54,6 +54,7 @@ import { checkAgainstCluster } from '../../evidence/start/select-causes.js';
 import { canJoinByStart, listStartDoubts } from '../../evidence/start/start-doubt.js';
 import { type Advice, wholeCluster } from '../../result/finding.js';
 import { rankLink } from '../../result/links.js';
+import { buildTitle } from '../../result/title.js';
 import { addNote, buildStep, joinAdvice } from '../advice.js';
 import { hasBadDates } from '../cluster/silent-members.js';
 import { findMountFault } from '../disk/mount-fault.js';
@@ -130,7 +131,7 @@ function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>
       ...describeCause(cause.id, name),
       ...(isOutOfConnections(cause) && { traits: ['blames-no-file'] }),
       link: findCauseLink(cause),
-      title: `${cause.realName ?? name} ${describeFailure(down, cause)}: ${cause.title}`,
+      ...buildTitle(`${cause.realName ?? name} ${describeFailure(down, cause)}`, cause.title),
       why: index === 0 ? describeConsequence(evidence, down, start) : '',
       evidence: addClusterFacts(evidence, cause),
       next: steps.length === 0 ? 'see the next finding' : steps,
@@ -152,7 +153,7 @@ function judgeCutOff(evidence: ClusterEvidence, down: DownMember): Verdict<Cause
     : {
         ...describeCause('no-quorum', nameOf(down)),
         link: 'member',
-        title: `${nameOf(down)} does not serve: it is cut off from the other members`,
+        ...buildTitle(`${nameOf(down)} does not serve`, 'it is cut off from the other members'),
         why: describeImpact(evidence, down, true),
         evidence: describeRepeatedError(evidence),
         next: repairPathFirst,
@@ -216,7 +217,7 @@ function judgeServingWithoutDisk(evidence: ClusterEvidence): Verdict<CauseId> | 
   return {
     ...describeCause(cause.id, memberLabel(member)),
     link: findCauseLink(cause),
-    title: `${memberLabel(member)} runs without its data: ${cause.title}`,
+    ...buildTitle(`${memberLabel(member)} runs without its data`, cause.title),
     why: 'etcd has started on the directory below the mount point, and clients get its data in place of the real data',
     evidence: cause.evidence,
     ...joinAdvice(buildStep('stop etcd', ...listStopCommands(etcd)), adviseOnCause(cause, etcd), triageAgain),
@@ -266,7 +267,7 @@ function judgeConfiguration(evidence: ClusterEvidence): readonly Verdict<CauseId
         const correction = describeCorrection(cause, findLocal(evidence)?.etcd);
         return {
           ...describeCause(cause.id, member === undefined ? wholeCluster : memberLabel(member)),
-          title: `${failure}: ${cause.title}`,
+          ...buildTitle(failure, cause.title),
           why: 'the member serves no writes and no linearizable reads',
           evidence: cause.evidence,
           ...(correction.commands.some(isRepairCommand) ? correction : joinAdvice(correction, then)),
@@ -305,7 +306,7 @@ function judgeShortLog(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
     : [
         {
           ...describeCause('torn-wal', name),
-          title: `${name} drops writes: its WAL ends before its database`,
+          ...buildTitle(`${name} drops writes`, 'its WAL ends before its database'),
           why: `etcd treats its next ${formatCount(stored - logged, 'entry', 'entries')} as already applied, so these writes time out and are not stored on this member`,
           evidence: `its database has entry ${formatNumber(stored)}, and its WAL ends at entry ${formatNumber(logged)}`,
           ...joinAdvice(
@@ -337,7 +338,7 @@ function judgeUndoneRestore(evidence: ClusterEvidence): readonly Verdict<CauseId
       code: 'missing-wal',
       link: 'none',
       subject: name,
-      title: `the restore of ${name} may be undone: etcd has started with another WAL`,
+      ...buildTitle(`the restore of ${name} may be undone`, 'etcd has started with another WAL'),
       why: 'etcd applies the writes in that WAL to the restored data, including deletions',
       evidence: safeText(
         `the restore has written its WAL to ${old.restoredWal}, but etcd reads ${old.directory}`,

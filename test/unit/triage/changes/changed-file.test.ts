@@ -62,7 +62,7 @@ test('a file with the word that a fatal error names is the cause', async () => {
   assert.match(finding.change?.lines[0]?.text ?? '', /--network-plugin=cni/u);
   assert.equal(
     formatFacts(finding.evidence),
-    `${flags}, line 1; ${formatFacts(before.evidence)}; ${before.shortTitle ?? before.title}`,
+    `${flags}, line 1; ${formatFacts(before.evidence)}; ${before.shortTitle?.title ?? before.title}`,
   );
   assert.equal(steps, `correct ${flags}, line 1. Restart the kubelet: systemctl restart kubelet`);
 });

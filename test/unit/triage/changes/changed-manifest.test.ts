@@ -80,7 +80,7 @@ test('a flag that the API server rejects is the cause, and repair takes it out',
   assert.equal(named, `cause ${addedTo(api)}`);
   assert.equal(finding.code, 'api-server-bad-flag');
   assert.equal(finding.title, 'kubectl is down since kube-apiserver.yaml was changed, 45s ago');
-  assert.equal(finding.shortTitle, 'kubectl is down: kube-apiserver.yaml changed');
+  assert.equal(finding.shortTitle?.title, 'kubectl is down: kube-apiserver.yaml changed');
   assert.deepEqual(finding.change, {
     path: apiPath,
     program: api,
@@ -91,7 +91,7 @@ test('a flag that the API server rejects is the cause, and repair takes it out',
   });
   assert.equal(
     formatFacts(finding.evidence),
-    `${apiPath}, line 15; ${before.shortTitle}; ${formatFacts(before.evidence)}`,
+    `${apiPath}, line 15; ${before.shortTitle?.title}; ${formatFacts(before.evidence)}`,
   );
   assert.match(steps, /that line.*etcdscope repair$/u);
   assert.equal(written, textOf(apiPath));

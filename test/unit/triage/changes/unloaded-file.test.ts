@@ -32,7 +32,7 @@ test('a controller that is older than its kubeconfig must be restarted', async (
   const { named, finding, steps, remedy } = await examine(renewed);
   assert.equal(named, `not-loaded ${kubeconfig}`);
   assert.match(finding.title, /^the controller manager still uses the old controller-manager\.conf/u);
-  assert.equal(finding.shortTitle, 'the controller manager must be restarted');
+  assert.equal(finding.shortTitle?.title, 'the controller manager must be restarted');
   assert.match(
     formatFacts(finding.evidence),
     /replaced 60m ago, but the process started 24h ago; the title of the rule; the evidence/u,

@@ -7,6 +7,7 @@ import { verdictsRow } from '../../../../source/inspector/app/screen/status-verd
 import { EtcdObjects } from '../../../../source/kubernetes/objects/etcd-objects.js';
 import { ObjectReader, rangeOf } from '../../../../source/triage/collect/kubernetes/read-objects.js';
 import { severityOrder } from '../../../../source/triage/result/severity.js';
+import { buildLastingTitle, buildTitle } from '../../../../source/triage/result/title.js';
 import { eventually } from '../../../support/eventually.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { type Screen, withScreen } from '../../../support/inspector/harness.js';
@@ -265,14 +266,15 @@ test('a further survey reads only the kinds that were written, and keeps the oth
 
 test('the top line cuts no word but a long name', () => {
   const healthy = { severity: 'ok', text: 'healthy', others: 0 } as const;
-  for (const [text, shown] of [
-    ['no controller manager has worked for 2m11s', 'no controller manager has worked'],
-    ['node node-4 has not reported for 4m13s', 'node node-4 has not reported'],
-    ['kube-system/coredns-7d4b9c8f5b-x2x7k fails: Error', 'kube-system/c…9c8f5b-x2x7k fails'],
-    ['the controller manager had stopped 5m before', 'the controller manager had…'],
-    ['the certificate has expired 12 days ago', 'the certificate has expired…'],
+  for (const [{ title: text, titleParts }, shown] of [
+    [buildLastingTitle('no controller manager has worked', '2m11s'), 'no controller manager has worked'],
+    [buildLastingTitle('node node-4 has not reported', '4m13s'), 'node node-4 has not reported'],
+    [buildTitle('kube-system/coredns-7d4b9c8f5b-x2x7k fails', 'Error'), 'kube-system/c…9c8f5b-x2x7k fails'],
+    [buildTitle('the controller manager had stopped 5m before'), 'the controller manager had…'],
+    [buildTitle('the certificate has expired 12 days ago'), 'the certificate has expired…'],
   ] as const) {
-    const row = verdictsRow(healthy, { severity: 'critical', text, others: 0 }, 47);
+    const shortText = titleParts?.statement;
+    const row = verdictsRow(healthy, { severity: 'critical', text, shortText, others: 0 }, 47);
     assert.equal(rowText(row), `● etcd  ✖ K8s: ${shown}`);
   }
 });

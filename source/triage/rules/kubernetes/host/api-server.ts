@@ -26,6 +26,7 @@ import {
 import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
 import { listLiveKinds } from '../../../evidence/kubernetes/storage.js';
 import { type Advice, joinSteps } from '../../../result/finding.js';
+import { buildTitle, type Title } from '../../../result/title.js';
 import type { Trait } from '../../../result/traits.js';
 import type { KubernetesVerdict } from '../../rule.js';
 import { adviseFirewall } from '../../steps/firewall-advice.js';
@@ -181,8 +182,8 @@ export function judgeHostApiServer(evidence: KubernetesEvidence): readonly Kuber
       code: advice?.code ?? 'api-server-unhealthy',
       severity: isAlone ? 'critical' : 'warning',
       subject: thisHost,
-      ...buildTitles(problem === undefined ? state : `${state}: it ${problem}`),
-      ...(isAlone && isDown && { title: `kubectl is down: the API server ${problem ?? state}` }),
+      ...buildTitles(state, problem && `it ${problem}`),
+      ...(isAlone && isDown && buildTitle('kubectl is down', `the API server ${problem ?? state}`)),
       why: isAlone
         ? `kubectl ${isDown ? 'fails' : 'may fail'}, and pods may not be scheduled, replaced or updated; running containers continue`
         : 'requests that are routed to this API server fail, and one more failure may stop the control plane',
@@ -220,9 +221,9 @@ function describeCause(advice: FaultAdvice | undefined, flag: string | undefined
 }
 
 /** With the short title, the most frequent outage fits into a top line of 80 columns. */
-const buildTitles = (problem: string): { readonly title: string; readonly shortTitle: string } => ({
-  title: `the API server of this host ${problem}`,
-  shortTitle: `local API server ${problem}`,
+const buildTitles = (state: string, cause?: string): Title & { readonly shortTitle: Title } => ({
+  ...buildTitle(`the API server of this host ${state}`, cause),
+  shortTitle: buildTitle(`local API server ${state}`, cause),
 });
 
 /** The log reports the same decryption failure for a missing key, plugin, mount or restart, so this tells them apart. */

@@ -6,6 +6,7 @@ import type { KubeconfigEvidence, KubernetesEvidence } from '../../../evidence/k
 import { type BrokenKubeconfig, listLockedOut } from '../../../evidence/kubernetes/host/kubeconfigs.js';
 import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
 import type { Advice } from '../../../result/finding.js';
+import { buildTitle } from '../../../result/title.js';
 import type { Trait } from '../../../result/traits.js';
 import { buildStep, joinAdvice } from '../../advice.js';
 import type { KubernetesVerdict } from '../../rule.js';
@@ -105,7 +106,7 @@ export function judgeAccess(
         ...common,
         code: 'api-server-rejects-clients',
         traits: listRejectionTraits(first),
-        title: `no kubeconfig works with the API server: check its ${flag}`,
+        ...buildTitle('no kubeconfig works with the API server', `check its ${flag}`),
         next: `compare ${flag} and its value with another master or a backup`,
         commands: [hostCommand('grep', '-n', '-e', flag, '/etc/kubernetes/manifests/kube-apiserver.yaml')],
       },

@@ -16,6 +16,7 @@ import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
 import { describeManifestDoubt, mayAdviseMove } from '../../../evidence/start/start-doubt.js';
 import type { Advice } from '../../../result/finding.js';
 import type { Severity } from '../../../result/severity.js';
+import { buildTitle } from '../../../result/title.js';
 import { defineRule, type KubernetesVerdict, reportOk, type Verdict } from '../../rule.js';
 import { rewriteKubeconfig, rewriteManifest } from '../../steps/kubeadm-commands.js';
 import { isControllerDown } from '../controllers.js';
@@ -103,7 +104,10 @@ function judgePod(
       return {
         ...common,
         code: 'manifest-file-not-mounted',
-        title: `${program} cannot start: ${formatNames(state.files.map((file) => safeText(file.path)))} ${state.files.length === 1 ? 'is' : 'are'} not mounted into its pod`,
+        ...buildTitle(
+          `${program} cannot start`,
+          `${formatNames(state.files.map((file) => safeText(file.path)))} ${state.files.length === 1 ? 'is' : 'are'} not mounted into its pod`,
+        ),
         evidence: [describeNaming(path, state.files), 'no volumeMount covers that path'],
         next: 'add a hostPath volume and a volumeMount for the file or its directory, or remove the flag',
       };
@@ -111,7 +115,10 @@ function judgePod(
       return {
         ...common,
         code: 'manifest-volume-missing',
-        title: `the manifest of ${program} is invalid: the mount ${safeText(state.mount.name)} has no volume`,
+        ...buildTitle(
+          `the manifest of ${program} is invalid`,
+          `the mount ${safeText(state.mount.name)} has no volume`,
+        ),
         why: `the kubelet rejects the whole manifest, and does not run ${program} on this host`,
         evidence: `${path}${describeLine(state.mount.line)}: spec.volumes has no entry with this name`,
         next: `add the volume, or remove the volumeMount; the kubelet then starts ${program} automatically`,
@@ -142,7 +149,7 @@ function isProgramUnavailable(program: string, evidence: KubernetesEvidence): bo
   return isAlone || findClusterTime(evidence).halt !== undefined || isControllerDown(program, evidence);
 }
 
-type Description = Pick<Verdict, 'title' | 'evidence' | 'next' | 'commands'>;
+type Description = Pick<Verdict, 'title' | 'titleParts' | 'evidence' | 'next' | 'commands'>;
 
 function describeMissing(
   program: string,
@@ -221,7 +228,10 @@ function describeLackedFiles(
   const isKubeconfig =
     files.length === 1 && first?.path === `/etc/kubernetes/${program.replace('kube-', '')}.conf`;
   return {
-    title: `${program} cannot start: ${formatNames(names)} ${files.length === 1 ? 'does' : 'do'} not exist`,
+    ...buildTitle(
+      `${program} cannot start`,
+      `${formatNames(names)} ${files.length === 1 ? 'does' : 'do'} not exist`,
+    ),
     evidence: describeNaming(path, files),
     ...(isKubeconfig
       ? rewriteKubeconfig(program.replace('kube-', ''), node)

@@ -21,6 +21,7 @@ import {
   listLiveKinds,
 } from '../../../evidence/kubernetes/storage.js';
 import { wholeCluster } from '../../../result/finding.js';
+import { buildTitle } from '../../../result/title.js';
 import { addNote } from '../../advice.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../rule.js';
 import { formatAtLeast } from './kinds.js';
@@ -94,7 +95,7 @@ function reportObstacle(
 ): Verdict<Code> {
   const count = sumCounts(groups);
   const kinds = groups.map(({ kind }) => kind);
-  const { code, title, evidence, next } = describeObstacle(obstacle, {
+  const { code, evidence, next, ...title } = describeObstacle(obstacle, {
     resources: formatDistinct(kinds.map(formatResource)),
     keys: formatDistinct(groups.map(formatKey)),
     file: safeText(describeOrigin(origin)),
@@ -105,7 +106,7 @@ function reportObstacle(
     code,
     severity: 'critical',
     subject,
-    title,
+    ...title,
     why:
       obstacle === 'plugin-failed'
         ? 'the API server can read only the objects that it has cached. After a restart it cannot read these kinds at all, and most controllers stop'
@@ -133,26 +134,29 @@ const restart = 'and restart the API server';
 function describeObstacle(
   obstacle: Obstacle,
   { resources, keys, file, explanation }: Names,
-): Pick<Verdict, 'title' | 'evidence' | 'next'> & { readonly code: Code } {
+): Pick<Verdict, 'title' | 'titleParts' | 'evidence' | 'next'> & { readonly code: Code } {
   switch (obstacle) {
     case 'no-such-key':
       return {
         code: 'encryption-key-missing',
-        title: `${resources} are encrypted with a key that the API server lacks: ${keys}`,
+        ...buildTitle(`${resources} are encrypted with a key that the API server lacks`, keys),
         evidence: `${file} does not have the key`,
         next: `copy the key from the configuration of another master or a backup, add it after the current keys, ${restart}. Never generate a new key with the same name`,
       };
     case 'wrong-key':
       return {
         code: 'encryption-key-wrong',
-        title: `${resources} cannot be decrypted: ${keys} is not the key that encrypted them`,
+        ...buildTitle(`${resources} cannot be decrypted`, `${keys} is not the key that encrypted them`),
         evidence: `${file} has a different key with this name, or the values are damaged`,
         next: `copy the earlier key from another master or a backup, add it under the same name as an additional provider, ${restart}. Keep the current key, because newer objects need it`,
       };
     case 'other-resource':
       return {
         code: 'encryption-key-other-resource',
-        title: `${resources} are encrypted with a key that the API server does not use for them: ${keys}`,
+        ...buildTitle(
+          `${resources} are encrypted with a key that the API server does not use for them`,
+          keys,
+        ),
         evidence: `${file} has the key only for other resources`,
         next: `list ${resources} under "resources" in the encryption configuration again, with this key among the providers, ${restart}`,
       };
@@ -173,7 +177,7 @@ function describeObstacle(
     case 'plugin-failed':
       return {
         code: 'kms-plugin-failing',
-        title: `${resources} cannot be decrypted: the KMS plugin ${keys} fails`,
+        ...buildTitle(`${resources} cannot be decrypted`, `the KMS plugin ${keys} fails`),
         evidence: explanation,
         next: 'start the plugin, and check in its log whether it reaches its KMS and is allowed to use the key. Keep the provider in the configuration',
       };

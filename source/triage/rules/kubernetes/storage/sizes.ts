@@ -18,6 +18,7 @@ import { findClusterTime } from '../../../evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../../evidence/kubernetes/names.js';
 import { formatResource, listLiveKinds } from '../../../evidence/kubernetes/storage.js';
+import { buildTitle } from '../../../result/title.js';
 import { defineRule, reportOk, type Verdict } from '../../rule.js';
 import { isHostApiServerWaitingForLists } from '../host/api-server.js';
 
@@ -103,9 +104,7 @@ function reportKind(evidence: KubernetesEvidence, kind: KindStorage, shares: str
   return {
     ...facts,
     severity: 'warning',
-    title: isEvents
-      ? `a storm of events: ${amount}`
-      : `${formatResource(kind)} flood the database: ${amount}`,
+    ...buildTitle(isEvents ? 'a storm of events' : `${formatResource(kind)} flood the database`, amount),
     why: 'etcd refuses all writes when its database reaches the quota, and long lists slow down the API server',
     next: isEvents
       ? 'fix the problem that the events report, or stop their source. Events expire automatically, after an hour by default. Check which namespaces have them'

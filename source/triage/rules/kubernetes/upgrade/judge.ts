@@ -25,6 +25,7 @@ import {
   type Upgrade,
 } from '../../../evidence/kubernetes/upgrade/state.js';
 import { type Advice, type Finding, listSteps } from '../../../result/finding.js';
+import { buildTitle } from '../../../result/title.js';
 import { defineRule, type Verdict } from '../../rule.js';
 
 const codes = ['upgrade-under-way', 'kube-version-skew'] as const;
@@ -80,7 +81,7 @@ export function reportUnderWay(
   const isRunning = activity.kind === 'kubeadm-run' && activity.run.state === 'running';
   const hasWorkLeft = isRunning || (upgrade.isHalfDone && findStoppedRun(evidence) === undefined);
   const severity = worst?.severity ?? (hasWorkLeft ? 'warning' : 'ok');
-  const { title, seen, next } = describeActivity(activity, upgrade, evidence);
+  const { seen, next, ...title } = describeActivity(activity, upgrade, evidence);
   const failure = isRunning && worst !== undefined ? findPodFailure(evidence) : undefined;
   const common = { code: 'upgrade-under-way', severity } as const;
   if (failure !== undefined) {
@@ -94,8 +95,8 @@ export function reportUnderWay(
   }
   return {
     ...common,
-    title: severity === 'ok' ? formatFacts(seen) : title,
-    shortTitle: 'an upgrade is under way',
+    ...(severity === 'ok' ? buildTitle(formatFacts(seen)) : title),
+    shortTitle: buildTitle('an upgrade is under way'),
     why: 'an upgrade restarts etcd and the control plane of one master at a time, and kubectl may fail meanwhile; running containers continue',
     evidence: [
       ...listFacts(seen),
@@ -115,7 +116,7 @@ function describeActivity(
   const next = 'wait two minutes for the pods, and then run triage again';
   if (activity.kind === 'kubelet') {
     return {
-      title: 'an upgrade is under way: the new kubelet restarts the pods',
+      ...buildTitle('an upgrade is under way', 'the new kubelet restarts the pods'),
       seen: `${activity.path} was replaced, and started ${formatAgo(activity.ageMs)}`,
       next,
     };
@@ -137,7 +138,7 @@ function describeActivity(
   const { state, pid } = activity.run;
   if (state === 'running') {
     return {
-      title: `${name} is under way: kubeadm runs on this host`,
+      ...buildTitle(`${name} is under way`, 'kubeadm runs on this host'),
       seen: `kubeadm upgrade runs as process ${pid}`,
       next: 'wait until kubeadm has ended, and change nothing meanwhile. It rolls back by itself if a pod does not start',
     };
@@ -146,7 +147,7 @@ function describeActivity(
   if (state === 'rolled-back') {
     return { title: `kubeadm has rolled back ${name}, and the pods restart`, seen, next };
   }
-  return { title: `${name} is under way: kubeadm has ended on this host`, seen, next };
+  return { ...buildTitle(`${name} is under way`, 'kubeadm has ended on this host'), seen, next };
 }
 
 function describeRun({ state, movedAtMs }: KubeadmRun, nowMs: number): Facts {
@@ -195,12 +196,12 @@ function reportHalfDone(target: Version, upgrade: Upgrade, evidence: KubernetesE
   const { next, commands = [] } = adviseContinuation(target, upgrade, evidence);
   const cause =
     failure && isConfigured(failure, evidence)
-      ? `: the ClusterConfiguration has the failing --${failure.flag}`
-      : '';
+      ? `the ClusterConfiguration has the failing --${failure.flag}`
+      : undefined;
   return {
     code: 'kube-version-skew',
     severity: 'warning',
-    title: `${stopped ? 'kubeadm’s' : 'the'} upgrade to ${formatVersion(target)} is half done${cause}`,
+    ...buildTitle(`${stopped ? 'kubeadm’s' : 'the'} upgrade to ${formatVersion(target)} is half done`, cause),
     why: isTooFar
       ? 'Kubernetes does not support a control plane whose parts differ by more than one minor version'
       : 'etcd, the control plane and kubeadm’s configuration are meant to be upgraded together, and the next upgrade needs this one finished',
