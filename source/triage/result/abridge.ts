@@ -111,8 +111,8 @@ export function createPathShortener(texts: readonly string[]): (text: string, is
 }
 
 /** The program or the file with which the title begins. */
-const findTitleSubject = ({ title, program }: Finding): string | undefined =>
-  program !== undefined && title.startsWith(`${program} `) ? program : /^\/\S+(?= )/u.exec(title)?.[0];
+const findTitleSubject = ({ title, program, file }: Finding): string | undefined =>
+  [program, file].find((name) => name !== undefined && title.startsWith(`${name} `));
 
 /**
  * Merges findings that differ only in their program or file, and have the same steps. The merged finding has the title

@@ -79,6 +79,7 @@ function reportDates(evidence: ClusterEvidence, problem: DateProblem<DiskCertifi
     link: state === 'expiring' ? 'none' : 'member',
     severity,
     subject,
+    file: only && safeText(only.path),
     title: `${only === undefined ? `${group.length} certificate files` : safeText(only.path)} ${text}`,
     why: 'a certificate is rejected outside its validity period: the API server cannot connect to etcd, or the members to each other',
     evidence: [...group.map((file) => fileText(file, evidence.probedAtMs)), 'by this machine’s clock'],

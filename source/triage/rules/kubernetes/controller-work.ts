@@ -237,13 +237,15 @@ function judgeKubelets(evidence: KubernetesEvidence): Verdict<Code> | undefined 
       ({ namespace, name }) =>
         !evidence.pods.items.some((pod) => pod.namespace === namespace && pod.name === name),
     );
-  const nodes = formatNames([...new Set(pods.map(({ node }) => safeText(node)))]);
+  const names = [...new Set(pods.map(({ node }) => safeText(node)))];
+  const nodes = formatNames(names);
   return pods.length === 0
     ? undefined
     : {
         code: 'pods-not-started',
         severity: 'warning',
         subject: nodes,
+        objectNames: names,
         title: `pods do not start on ${nodes}`,
         why: 'the scheduler keeps sending pods to a node that is Ready',
         evidence: describeWaiting(pods, evidence),

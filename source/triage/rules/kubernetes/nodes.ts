@@ -136,6 +136,7 @@ function reportSilent(silent: readonly LeaseEvidence[], evidence: KubernetesEvid
         ? 'critical'
         : 'warning',
     subject: formatNames(names),
+    objectNames: names,
     ...(halt === undefined
       ? buildLastingTitle(statement, duration)
       : buildTitle(`${statement} for ${duration} when the API server ${haltVerb}`)),
@@ -198,6 +199,7 @@ function judgeReadiness(
         code,
         severity: !isReady && group.length === evidence.nodes.items.length ? 'critical' : 'warning',
         subject: formatNames(names),
+        objectNames: names,
         title: `${group.length === 1 ? `node ${names[0]}` : `${group.length} nodes`} ${group.length === 1 ? 'is' : 'are'} ${isReady ? `short of ${what}` : 'not ready'}`,
         why: isReady
           ? 'the kubelet evicts pods from such a node, and no new pods are scheduled on it'

@@ -162,6 +162,7 @@ function reportPods(group: Group<PodEvidence>, evidence: KubernetesEvidence): Ve
     code,
     severity: 'warning',
     subject: formatNames(names),
+    objectNames: names,
     ...buildTitle(
       `${group.length === 1 ? `${safeText(namespace)}/${names[0]}` : `${group.length} pods of ${safeText(namespace)}/${safeText(workloadOf(name))}`} ${stateText}`,
       detail,

@@ -104,13 +104,13 @@ function isOfFailure({ code, program }: Finding, failure: PodFailure): boolean {
     : program === failure.program;
 }
 
-const isOfStaticPods = ({ rule, subject }: Finding): boolean =>
-  rule === 'system-pods' &&
-  subject
-    .split(/, | and /u)
-    .every((name) =>
-      /^(?:kube-system\/)?(?:etcd|kube-(?:apiserver|controller-manager|scheduler))-|^\d+ more$/u.test(name),
-    );
+const listNames = ({ members, objectNames, subject }: Finding): readonly string[] =>
+  members ?? objectNames ?? [subject];
+
+const staticPodName = /^(?:etcd|kube-(?:apiserver|controller-manager|scheduler))-/u;
+
+const isOfStaticPods = (finding: Finding): boolean =>
+  finding.rule === 'system-pods' && listNames(finding).every((name) => staticPodName.test(name));
 
 /** An API server forbids every request until it has loaded the rules of RBAC. The endpoint may lead to any master. */
 const isOfEndpoint = (finding: Finding): boolean =>
@@ -139,7 +139,7 @@ function isSymptom(finding: Finding, activity: Activity, evidence: KubernetesEvi
     ...(etcd?.members.map(memberLabel) ?? []),
     ...nodes.items.filter(({ isMaster }) => isMaster).map(({ name }) => name),
   ];
-  const names = finding.members ?? finding.subject.split(/, | and /u);
+  const names = listNames(finding);
   const isOwn = (name: string): boolean => own.includes(name);
   if (
     nodes.items.some(({ name, isMaster }) => !isMaster && names.includes(name)) &&
