@@ -3,6 +3,7 @@ import { message } from '../../../messages/message.js';
 import { hostCommand, onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import { quoteLog } from '../../evidence/facts.js';
 import { findOwnLog, findServingOnHost } from '../../evidence/host/own-member.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
@@ -31,7 +32,7 @@ function judgeMembership(evidence: ClusterEvidence): readonly Verdict<'other-clu
       subject: name,
       title: `a member of another cluster keeps calling ${name}`,
       why: 'a former member may still run on old data, and serve its own clients',
-      evidence: `${name} logs "${mismatch.line}"`,
+      evidence: quoteLog(`the log of ${name}`, mismatch.line),
       next: [
         message`find the caller among the connections to the peer port: ${hostCommand('ss', '-tan')}`,
         message`run ${onOtherHost('triage')} on that host before you stop it or delete its data`,
