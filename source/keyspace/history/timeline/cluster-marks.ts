@@ -51,7 +51,7 @@ function addTimes(marks: readonly PlacedLogMark[], clock: TimelineClock): readon
   });
 }
 
-type Description = Pick<TimelineMark, 'kind' | 'text' | 'facts' | 'memberBits' | 'isCleared'>;
+type Description = Pick<TimelineMark, 'kind' | 'text' | 'hasDetails' | 'facts' | 'memberBits' | 'isCleared'>;
 
 function describeMark(mark: PlacedLogMark, nameOf: (id: bigint | number) => string): Description | undefined {
   switch (mark.kind) {
@@ -75,6 +75,7 @@ function describeMark(mark: PlacedLogMark, nameOf: (id: bigint | number) => stri
       return {
         kind: 'membership',
         text: `member ${member} ${membershipTexts[mark.change]}${doubt}`,
+        hasDetails: mark.isRequestOnly,
         facts: { member },
         memberBits: ['added', 'learner-added'].includes(mark.change)
           ? toMemberBits(mark.memberId)
@@ -124,7 +125,7 @@ function joinElections(marks: readonly TimelineMark[], clock: TimelineClock): re
     }
     const facts = { ...run.items.at(-1)?.facts, count: run.items.length };
     const text = `${facts.count} elections in a row, terms ${mark.facts.term} to ${facts.term}`;
-    return [{ ...mark, toRevision: run.toRevision, text, facts }];
+    return [{ ...mark, toRevision: run.toRevision, text, hasDetails: true, facts }];
   });
 }
 

@@ -66,6 +66,8 @@ export interface MarkFacts {
 export interface UntimedMark extends RevisionRange {
   readonly kind: MarkKind;
   readonly text: string;
+  /** True if the text has a list or details, so that a comma must set off what follows it. */
+  readonly hasDetails?: boolean | undefined;
   readonly facts: MarkFacts;
   /** The workload of a rollout. */
   readonly key?: ByteString;

@@ -32,6 +32,8 @@ export interface RecentEvent {
     | 'incident';
   /** A text without a time, which can follow it: `m1 restarted`, `deployment shop/web deleted`. */
   readonly text: string;
+  /** True if the text has a list or details, such as its writer, so that a comma must set off the time. */
+  readonly hasDetails?: boolean | undefined;
   /** A clause that says why it happened, if a witness says so. */
   readonly cause?: string | undefined;
   /** The part that matters most, such as `m2 became the leader`. */

@@ -13,45 +13,57 @@ const eventsMax = 3;
 /** The events, and the line about those without room. */
 export const summaryLinesMax = eventsMax + 1;
 
-/** `45s ago`, `about 10s ago`, `between 5m and 30s ago`. */
-function formatAgo({ earliestMs = 0, latestMs = Infinity }: TimeBounds, nowMs: number): string {
-  const [oldMs, youngMs] = [nowMs - earliestMs, Math.max(0, nowMs - latestMs)];
+/** Bounds that are at most this far apart, or a quarter of the age, are shown as one time. */
+const closeBoundsMs = 10 * secondMs;
+
+/** `45s ago`, `about 10s ago`, `within the last 5m`, `between 5m and 30s ago`. */
+function formatAgo({ earliestMs = 0, latestMs }: TimeBounds, nowMs: number): string {
   const format = (ageMs: number): string => formatAge(Math.max(secondMs, ageMs));
-  if (oldMs - youngMs <= Math.max(10 * secondMs, oldMs / 4)) {
-    return `${earliestMs === latestMs ? '' : 'about '}${format((oldMs + youngMs) / 2)} ago`;
+  const ageMaxMs = nowMs - earliestMs;
+  const ageMinMs = latestMs === undefined ? 0 : Math.max(0, nowMs - latestMs);
+  if (earliestMs === latestMs) {
+    return `${format(ageMaxMs)} ago`;
   }
-  return youngMs < secondMs
-    ? `within the last ${format(oldMs)}`
-    : `between ${format(oldMs)} and ${format(youngMs)} ago`;
+  if (ageMaxMs - ageMinMs <= Math.max(closeBoundsMs, ageMaxMs / 4)) {
+    return `about ${format((ageMaxMs + ageMinMs) / 2)} ago`;
+  }
+  if (ageMinMs < secondMs) {
+    return `within the last ${format(ageMaxMs)}`;
+  }
+  return `between ${format(ageMaxMs)} and ${format(ageMinMs)} ago`;
 }
 
-/** Lists the events that are provably recent, oldest first. Routine and the beginning of a new cluster are no news. */
-const listNews = ({ events, fromMs }: RecentPast): readonly RecentEvent[] =>
-  events.filter(
-    ({ kind, time, endMs, isMinor }) =>
-      (endMs ?? time.earliestMs ?? 0) >= fromMs && kind !== 'routine' && !isMinor,
-  );
+/** Routine and the beginning of a new cluster are no news. Nor is an event without proof that it is recent. */
+function isNews({ kind, time, endMs, isMinor }: RecentEvent, { fromMs }: RecentPast): boolean {
+  if (kind === 'routine' || isMinor) {
+    return false;
+  }
+  const provenMs = endMs ?? time.earliestMs;
+  return provenMs !== undefined && provenMs >= fromMs;
+}
 
-/** Returns the text so that an age can follow it. A list of details ends with a comma. */
-function leadToAge({ text, endMs, isRepeated }: RecentEvent): string {
+/** Returns the text so that an age can follow it. */
+function leadToAge({ text, endMs, isRepeated, hasDetails }: RecentEvent): string {
   if (isRepeated === true) {
     return `${text}, last`;
   }
   if (endMs !== undefined) {
     return `${text}, starting`;
   }
-  return /[:,(→]/u.test(text) ? `${text},` : text;
+  return hasDetails === true ? `${text},` : text;
 }
 
 /** A narrow line keeps its age. */
 function formatEvent(event: RecentEvent, nowMs: number, width: number): string {
   const { time, endMs, cause, result } = event;
-  const isOpen = endMs !== undefined && time.earliestMs === undefined;
-  const ago = isOpen
+  const hasUnknownStart = endMs !== undefined && time.earliestMs === undefined;
+  const ago = hasUnknownStart
     ? `${formatAge(nowMs - (time.latestMs ?? endMs))} ago or earlier`
     : formatAgo(time, nowMs);
-  const rest = `${cause === undefined ? '' : ` (${cause})`}${result === undefined ? '' : `; ${result}`}`;
-  return cutEnd(`${cutEnd(leadToAge(event), width - cellWidth(ago) - 1)} ${ago}${rest}`, width);
+  const causeText = cause === undefined ? '' : ` (${cause})`;
+  const resultText = result === undefined ? '' : `; ${result}`;
+  const text = cutEnd(leadToAge(event), width - cellWidth(ago) - 1);
+  return cutEnd(`${text} ${ago}${causeText}${resultText}`, width);
 }
 
 interface SummaryRoom {
@@ -62,17 +74,27 @@ interface SummaryRoom {
   readonly hint: string;
 }
 
+function countShownEvents(events: number, rows: number): number {
+  const listsAll = rows === Infinity;
+  if (listsAll || events <= Math.min(eventsMax, rows)) {
+    return events;
+  }
+  // One row counts the events without room, unless it is the only row.
+  const eventRows = rows > 1 ? rows - 1 : rows;
+  return Math.min(eventsMax, eventRows);
+}
+
 /** Returns lines, oldest first. The first line counts the events without room, unless there is only one row. */
 export function summarizePast(past: RecentPast, nowMs: number, room: SummaryRoom): readonly string[] {
   const { width = Infinity, rows = summaryLinesMax, hint } = room;
-  const news = listNews(past);
-  const fitting = rows === Infinity ? rows : Math.min(eventsMax, rows);
-  const shown = chooseEvents(news, news.length > fitting && rows > 1 ? Math.min(fitting, rows - 1) : fitting);
-  const left = news.length - shown.length;
-  return [
-    ...(left > 0 && rows > 1 ? [`${formatCount(left, 'more event')} in the last hour: ${hint}`] : []),
-    ...shown.map((event) => formatEvent(event, nowMs, width)),
-  ];
+  const news = past.events.filter((event) => isNews(event, past));
+  const shown = chooseEvents(news, countShownEvents(news.length, rows));
+  const lines = shown.map((event) => formatEvent(event, nowMs, width));
+  const omitted = news.length - shown.length;
+  if (omitted === 0 || shown.length >= rows) {
+    return lines;
+  }
+  return [`${formatCount(omitted, 'more event')} in the last hour: ${hint}`, ...lines];
 }
 
 /** Says how far back a read of the WAL sees that has ended at its limit. Undefined if it covers the hour. */

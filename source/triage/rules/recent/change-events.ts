@@ -53,7 +53,9 @@ function toChange(edit: Edit): Change {
   const { key, revision, action, writer, drain, time } = edit;
   const name = nameKey(edit);
   const text = `${name} ${action}${formatWriter(writer)}`;
-  return { name, writer, ...(drain && { drain }), event: { kind: 'change', text, time, key, revision } };
+  const hasDetails = edit.hasDetails === true || writer !== undefined;
+  const event: RecentEvent = { kind: 'change', text, hasDetails, time, key, revision };
+  return { name, writer, ...(drain && { drain }), event };
 }
 
 const toRollout = (mark: TimelineMark): Change => ({
@@ -62,6 +64,7 @@ const toRollout = (mark: TimelineMark): Change => ({
   event: {
     kind: 'rollout',
     text: mark.text,
+    hasDetails: true,
     time: mark.time,
     key: mark.key,
     revision: mark.fromRevision,
@@ -76,8 +79,11 @@ function describeDrain(steps: Group<Change>): readonly RecentEvent[] {
   const count = steps.filter(({ drain }) => drain?.step === 'eviction').length;
   const { node, step } = steps[0].drain ?? {};
   const evicted = `${formatCount(count, 'pod')} evicted`;
-  const text = step === 'cordon' ? `node ${node} drained: ${evicted}` : `${evicted} from ${node}`;
-  return count === 0 || steps.length === 1 ? listEvents(steps) : [summarize(listEvents(steps), { text })];
+  const row =
+    step === 'cordon'
+      ? { text: `node ${node} drained: ${evicted}`, hasDetails: true }
+      : { text: `${evicted} from ${node}` };
+  return count === 0 || steps.length === 1 ? listEvents(steps) : [summarize(listEvents(steps), row)];
 }
 
 const repeatsMin = 5;
@@ -89,12 +95,12 @@ function describeRepeats(changes: Group<Change>): RecentEvent {
   const [writer, other] = new Set(changes.flatMap((change) => change.writer ?? []));
   const [{ name, event: first }, last] = [changes[0], changes.at(-1)?.event ?? changes[0].event];
   const spanMs = Math.max(secondMs, (last.time.earliestMs ?? 0) - (first.time.earliestMs ?? Infinity));
-  const text = `${name} changed ${formatNumber(changes.length)} times in ${formatAge(spanMs)}${formatWriter(other === undefined ? writer : undefined)}`;
+  const onlyWriter = other === undefined ? writer : undefined;
+  const text = `${name} changed ${formatNumber(changes.length)} times in ${formatAge(spanMs)}${formatWriter(onlyWriter)}`;
+  const hasDetails = onlyWriter !== undefined;
   const kind =
-    spanMs >= routineMs && writer !== undefined && other === undefined && !isKubectl(writer)
-      ? 'routine'
-      : 'change';
-  return summarize(listEvents(changes), { kind, text, key: first.key, revision: first.revision });
+    spanMs >= routineMs && onlyWriter !== undefined && !isKubectl(onlyWriter) ? 'routine' : 'change';
+  return summarize(listEvents(changes), { kind, text, hasDetails, key: first.key, revision: first.revision });
 }
 
 /** One command writes its objects without a pause. */
@@ -106,7 +112,9 @@ function describeCommand(changes: Group<Change>): readonly RecentEvent[] {
   const names = [...new Set(changes.map(({ name }) => name))];
   const text = `${formatCount(names.length, 'object')} changed${formatWriter(changes[0].writer)} (${listSome(names, String)})`;
   const events = listEvents(changes);
-  return names.length < commandObjectsMin ? events : [summarize(events, { kind: 'change', text })];
+  return names.length < commandObjectsMin
+    ? events
+    : [summarize(events, { kind: 'change', text, hasDetails: true })];
 }
 
 function listChanges({ marks, activity }: RecentTimeline): readonly RecentEvent[] {
@@ -136,6 +144,7 @@ function listChanges({ marks, activity }: RecentTimeline): readonly RecentEvent[
 const toIncident = (mark: TimelineMark): RecentEvent => ({
   kind: 'incident',
   text: mark.text,
+  hasDetails: mark.hasDetails,
   time: mark.time,
   mark,
 });

@@ -35,7 +35,7 @@ export function listMarkEvents({ marks, isAtBeginning }: Timeline): readonly Rec
       (kind === 'election' && mark.facts.count === 1) || (kind === 'membership' && index < firstStart);
     return kind === undefined || isLeftOut
       ? []
-      : { kind, text: mark.text, time: mark.time, term: mark.facts.term, mark };
+      : { kind, text: mark.text, hasDetails: mark.hasDetails, time: mark.time, term: mark.facts.term, mark };
   });
 }
 

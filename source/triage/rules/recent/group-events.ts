@@ -90,7 +90,14 @@ function describeRow({ outage, parts, hosts }: Row, sort: Sort): Outage {
     return {
       ...outage,
       topic: text,
-      event: { ...event, text, endMs: undefined, isSummary: true, parts: sort([event, ...parts]) },
+      event: {
+        ...event,
+        text,
+        hasDetails: true,
+        endMs: undefined,
+        isSummary: true,
+        parts: sort([event, ...parts]),
+      },
     };
   }
   const isShared = hosts.size > 1;
@@ -109,6 +116,8 @@ function describeRow({ outage, parts, hosts }: Row, sort: Sort): Outage {
   const row = {
     ...event,
     text,
+    // Two names need no comma.
+    hasDetails: hosts.size > 2,
     cause: event.cause ?? alarm?.text,
     result: result || undefined,
     parts: sorted,

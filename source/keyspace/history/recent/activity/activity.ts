@@ -25,6 +25,8 @@ export interface NotedWrite extends ObjectWrite {
 export interface Edit extends ObjectWrite {
   /** Such as `scaled 2 → 0` or `changed (data.level)`. */
   readonly action: string;
+  /** True if `action` has the counts or the fields. */
+  readonly hasDetails?: true;
   /** Undefined unless the API server has recorded it. */
   readonly writer: string | undefined;
   /** Set for a cordon and an eviction, which are the steps of a drain. */

@@ -59,18 +59,20 @@ export function findEdit(write: ObjectWrite, before: KubeMap, after: KubeMap): E
     case '':
       return undefined;
     case 'spec.replicas':
-      return { ...edit, action: describeScaling(numberAt(before, 'spec', 'replicas'), after) };
+      return { ...edit, ...describeScaling(numberAt(before, 'spec', 'replicas'), after) };
     case 'spec.unschedulable':
       return valueAt(after, 'spec', 'unschedulable') === true
         ? { ...edit, action: 'cordoned', drain: { step: 'cordon', node: safeText(write.place.name) } }
         : { ...edit, action: 'uncordoned' };
     default:
-      return { ...edit, action: `changed (${listSome(own, formatPath, 2)})` };
+      return { ...edit, action: `changed (${listSome(own, formatPath, 2)})`, hasDetails: true };
   }
 }
 
-const describeScaling = (from: number, object: KubeMap): string =>
-  `scaled ${from} → ${numberAt(object, 'spec', 'replicas')}`;
+const describeScaling = (from: number, object: KubeMap): Pick<Edit, 'action' | 'hasDetails'> => ({
+  action: `scaled ${from} → ${numberAt(object, 'spec', 'replicas')}`,
+  hasDetails: true,
+});
 
 /** A manager's time is in whole seconds, and on the clock of any API server. */
 const stampSlackMs = 10 * secondMs;
@@ -104,7 +106,7 @@ export function guessEdit(write: ObjectWrite, after: KubeMap): Edit | undefined 
   }
   const running = numberAt(after, 'status', 'replicas');
   const isScaled = entry === undefined && running !== numberAt(after, 'spec', 'replicas');
-  return { ...edit, action: isScaled ? describeScaling(running, after) : 'changed' };
+  return isScaled ? { ...edit, ...describeScaling(running, after) } : { ...edit, action: 'changed' };
 }
 
 /** @param before undefined if it is not known */

@@ -25,7 +25,7 @@ export function markIncidents(incidents: readonly Incident[], view: IncidentsVie
       fromRevision,
       toRevision,
       time: boundRevisions(view.clock, fromRevision),
-      text: formatIncident(incident, contents, facts),
+      ...formatIncident(incident, contents, facts),
       facts,
       // Nothing is restored to a file.
       command:
@@ -93,7 +93,11 @@ export function nameKey({ key, place }: Pick<Deletion, 'key' | 'place'>, known?:
   return formatKey(`${kind} ${namespace === undefined || namespace === known ? '' : `${namespace}/`}${name}`);
 }
 
-function formatIncident(incident: Incident, contents: readonly Deletion[], facts: MarkFacts): string {
+function formatIncident(
+  incident: Incident,
+  contents: readonly Deletion[],
+  facts: MarkFacts,
+): Pick<IncidentMark, 'text' | 'hasDetails'> {
   const { cause, unnamedPrefix, isUnfinished } = incident;
   const { count = 0, kinds = [], namespace, prefix, isAtLeast } = facts;
   const amount = `${isAtLeast ? 'at least ' : ''}${formatCount(count, kinds.length > 0 ? 'object' : 'key')}`;
@@ -103,22 +107,23 @@ function formatIncident(incident: Incident, contents: readonly Deletion[], facts
   const rest = `${count === 0 ? '' : ` with ${amount}${list}`}${isUnfinished ? '; the history does not show its end' : ''}`;
   switch (cause) {
     case 'namespace':
-      return `namespace ${name} deleted${rest}`;
+      return { text: `namespace ${name} deleted${rest}`, hasDetails: count > 0 };
     case 'definition':
-      return `CRD ${name} deleted${rest}`;
+      return { text: `CRD ${name} deleted${rest}`, hasDetails: count > 0 };
     case 'release':
-      return `Helm release ${name} uninstalled${rest}`;
+      return { text: `Helm release ${name} uninstalled${rest}`, hasDetails: count > 0 };
     default:
   }
   const verb = cause === 'expiry' ? `ended with ${count === 1 ? 'its lease' : 'their leases'}` : 'deleted';
   const directory = prefix === '' ? '' : ` below ${prefix}`;
   if (unnamedPrefix !== undefined) {
-    return `${count === 0 ? 'keys' : amount} ${verb}${directory}; the WAL does not name older keys`;
+    return { text: `${count === 0 ? 'keys' : amount} ${verb}${directory}; the WAL does not name older keys` };
   }
   if (count <= shownMax && !isAtLeast) {
-    return `${listSome(sorted, (each) => nameKey(each))} ${verb}`;
+    return { text: `${listSome(sorted, (each) => nameKey(each))} ${verb}`, hasDetails: count > 1 };
   }
   const below = cause === 'series' && kinds.length > 0 ? '' : directory;
   const place = namespace === undefined ? below : ` in namespace ${namespace}`;
-  return `${amount} ${verb}${place}${kinds.length > 0 ? list : ''}`;
+  const hasDetails = kinds.length > 0;
+  return { text: `${amount} ${verb}${place}${hasDetails ? list : ''}`, hasDetails };
 }
