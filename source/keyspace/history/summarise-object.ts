@@ -24,12 +24,23 @@ export interface ObjectSummary {
   readonly writer: string | undefined;
 }
 
-/** The phrases of a summary that are trouble, the end of trouble, or only bookkeeping. */
-export type PhraseRatings = Map<string, Rating | 'routine'>;
+interface PhraseRating {
+  /** Says whether the phrase is trouble, the end of trouble, or only bookkeeping. */
+  readonly rating: Rating | 'routine';
+  /** The label of its facet, or the type of its condition. */
+  readonly field: string | undefined;
+}
 
-function ratePhrase(phrase: string, rating: Rating | 'routine' | undefined, ratings: PhraseRatings): string {
+export type PhraseRatings = Map<string, PhraseRating>;
+
+function ratePhrase(
+  phrase: string,
+  rating: Rating | 'routine' | undefined,
+  ratings: PhraseRatings,
+  field?: string,
+): string {
   if (rating !== undefined) {
-    ratings.set(phrase, rating);
+    ratings.set(phrase, { rating, field });
   }
   return phrase;
 }
@@ -124,7 +135,7 @@ function describeFacets(
     }
     return isImages === true
       ? describeImages(label, old, now)
-      : [ratePhrase(`${label} ${summariseText(old, now)}`, rate?.(after, before), ratings)];
+      : [ratePhrase(`${label} ${summariseText(old, now)}`, rate?.(after, before), ratings, label)];
   });
 }
 
@@ -323,7 +334,7 @@ function describeConditions(before: KubeMap, after: KubeMap, ratings: PhraseRati
     const [oldReason, reason] = [textAt(old.get(type), 'reason'), textAt(condition, 'reason')];
     if (oldStatus !== status) {
       const phrase = `${type} ${oldStatus || nothing}→${status || nothing}${reason && ` (${reason})`}`;
-      return [ratePhrase(phrase, rateCondition(type, status), ratings)];
+      return [ratePhrase(phrase, rateCondition(type, status), ratings, type)];
     }
     return oldReason === reason ? [] : [`${type} ${oldReason || nothing}→${reason || nothing}`];
   });

@@ -31,7 +31,12 @@ function toChangeWords(
   ratings?: PhraseRatings,
 ): ChangeWords | undefined {
   const parts = words.map((word) => safeText(word));
-  const rated = ratings?.size ? { ratings: words.map((word) => ratings.get(word)) } : {};
+  const rated = ratings?.size
+    ? {
+        ratings: words.map((word) => ratings.get(word)?.rating),
+        fields: words.map((word) => ratings.get(word)?.field),
+      }
+    : {};
   return parts.length === 0 ? undefined : { parts, writer: safeText(writer), ...rated };
 }
 
@@ -196,6 +201,7 @@ const addBypass = ({ notes }: LoggedChange, words: ChangeWords | undefined): Cha
     ? {
         parts: [bypassWords, ...(words?.parts ?? [])],
         ratings: ['warning', ...(words?.ratings ?? [])],
+        fields: [undefined, ...(words?.fields ?? [])],
         writer: notes.writer ?? '',
       }
     : words;

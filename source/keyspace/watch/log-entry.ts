@@ -16,6 +16,8 @@ export interface ChangeWords {
   readonly parts: readonly string[];
   /** The rating of each part. Left out if no part has one. */
   readonly ratings?: readonly (Rating | 'routine' | undefined)[];
+  /** The field of each rated part, such as `restarts` or the type of a condition. */
+  readonly fields?: readonly (string | undefined)[];
   /** The probable writer of the change; empty if that is not known. */
   readonly writer: string;
 }

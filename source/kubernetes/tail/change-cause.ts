@@ -9,8 +9,12 @@ import { describeExit } from './pod-trouble.js';
 export interface ChangeCause {
   /** `exit 137 (SIGKILL), restarted` */
   readonly crash: string;
+  /** The same without its time, so that the rounds of a crash loop have one text. */
+  readonly undatedCrash: string;
   /** Why Kubernetes has begun to end the pod: `evicted`, `preempted`. */
   readonly disruption: string;
+  /** True if that disruption is an eviction. */
+  readonly isEviction: boolean;
   /** The new message of Kubernetes about a wait or an eviction. */
   readonly message: string;
 }
@@ -30,13 +34,17 @@ export function hasPodTrouble(pod: KubeMap): boolean {
   return stage === 'failed' || containers.length > 0 || isDisrupted || unscheduled !== undefined;
 }
 
-const nameDisruption = ({ disruption }: PodFacts): string =>
-  disruption?.reason.replace(/^[A-Z][a-z]+$/u, (word) => word.toLowerCase()) ?? '';
+type DisruptionCause = Pick<ChangeCause, 'disruption' | 'isEviction'>;
 
-/** Says why Kubernetes ended a pod that is deleted now. Empty for a usual deletion, and for a pod that had done its work. */
-export function explainRemoval(pod: KubeMap): string {
-  const facts = readFacts(pod);
-  return facts.disruption?.isAfterSuccess ? '' : nameDisruption(facts);
+const describeDisruption = (disruption: PodFacts['disruption']): DisruptionCause => ({
+  disruption: disruption?.reason.replace(/^[A-Z][a-z]+$/u, (word) => word.toLowerCase()) ?? '',
+  isEviction: disruption?.reason === 'Evicted',
+});
+
+/** Says why Kubernetes ended a pod that is deleted now. It has no cause for a usual deletion, or for a pod that had done its work. */
+export function explainRemoval(pod: KubeMap): DisruptionCause {
+  const { disruption } = readFacts(pod);
+  return describeDisruption(disruption?.isAfterSuccess ? undefined : disruption);
 }
 
 function findMessage({ disruption, unscheduled, containers }: PodFacts): string {
@@ -46,6 +54,7 @@ function findMessage({ disruption, unscheduled, containers }: PodFacts): string 
   return (disruption ?? unscheduled ?? waiting)?.message ?? '';
 }
 
+/** Adds the time of a crash that was reported late, unless `writtenMs` is left out. */
 function describeEnd(exit: ContainerExit, { name, label }: ContainerFacts, writtenMs = 0): string {
   // Only an event can prove the reboot.
   if (exit.isLost) {
@@ -65,26 +74,28 @@ export function findChangeCause(
   writtenMs: number | undefined,
 ): ChangeCause {
   const [old, pod] = [before && readFacts(before), readFacts(after)];
-  const describeCrash = (container: ContainerFacts): string => {
+  const describeCrash = (container: ContainerFacts) => {
     const { name, exit, restarts, runningMs } = container;
     const was = old?.containers.find((each) => each.name === name);
     const isRecent = (atMs = 0): boolean => writtenMs !== undefined && writtenMs - atMs < minuteMs;
     const hasEnded = old ? exit?.finishedMs !== was?.exit?.finishedMs : isRecent(exit?.finishedMs);
     const isRestart = old ? restarts > (was?.restarts ?? 0) : restarts > 0 && isRecent(runningMs);
     if (exit === undefined || !(hasEnded || isRestart)) {
-      return '';
+      return [];
     }
-    return (
-      describeEnd(exit, container, writtenMs) +
-      (isRestart && runningMs !== undefined && !exit.isLost ? ', restarted' : '')
-    );
+    const restart = isRestart && runningMs !== undefined && !exit.isLost ? ', restarted' : '';
+    return {
+      crash: describeEnd(exit, container, writtenMs) + restart,
+      undatedCrash: describeEnd(exit, container) + restart,
+    };
   };
   // The kubelet stops the containers of a deleted pod.
-  const crashes = pod.stage === 'terminating' ? [] : pod.containers.map(describeCrash);
+  const [crash = { crash: '', undatedCrash: '' }] =
+    pod.stage === 'terminating' ? [] : pod.containers.flatMap(describeCrash);
   const message = findMessage(pod);
   return {
-    crash: crashes.find((text) => text !== '') ?? '',
-    disruption: old?.disruption === undefined ? nameDisruption(pod) : '',
+    ...crash,
+    ...describeDisruption(old?.disruption === undefined ? pod.disruption : undefined),
     message: old !== undefined && findMessage(old) === message ? '' : message,
   };
 }

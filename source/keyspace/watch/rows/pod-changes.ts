@@ -127,14 +127,11 @@ interface Repeats {
 
 const maskPodSuffix = (key: ByteString): ByteString => key.replace(/-[^/-]+$/u, '-*');
 
-/** Each turn of a crash loop has a new count and time. */
-const turnDetails = /(?<=^restarts) .*| at \d\d:\d\d:\d\d/gmu;
-
 /** Pods share a line only for trouble, because a rollout is read pod by pod. Undefined for a change that is never folded. */
 function identifyRepeat(change: LoggedChange, isSummary: boolean): string | undefined {
   const isPod = change.key.includes('/pods/');
   const words = change.type === 'created' ? undefined : describeForRow(change);
-  const isEvicted = words?.parts[0] === 'evicted';
+  const isEvicted = words?.isEviction === true;
   if (change.type !== 'updated') {
     const isFolded = isPod && (isEvicted || (isSummary && change.isReplayed === true));
     return isFolded ? `${change.type} ${isEvicted} ${maskPodSuffix(change.key)}` : undefined;
@@ -143,7 +140,7 @@ function identifyRepeat(change: LoggedChange, isSummary: boolean): string | unde
     return undefined;
   }
   const isFailing = isPod && (isEvicted || words.ratings?.includes('critical') === true);
-  const text = words.parts.join('\n').replace(turnDetails, '');
+  const text = (words.repeatedParts ?? words.parts).join('\n');
   return `${isFailing ? maskPodSuffix(change.key) : change.key}\n${words.writer}\n${text}`;
 }
 
