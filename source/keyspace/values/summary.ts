@@ -63,10 +63,15 @@ function describeObject(object: KubeObject, nowMs: number): Words {
 }
 
 /** Puts a text on one line, and masks its credentials. It reads at most `readMax` characters, and escapes nothing. */
-export function toMaskedLine(key: ByteString, text: string, readMax: number): string {
+export function toMaskedLine(
+  key: ByteString,
+  text: string,
+  readMax: number,
+  masker = new CredentialMasker(),
+): string {
   const json = /^\s*[{[]/u.test(text) ? prettyJson(text) : undefined;
   const whole = json ?? text.trim();
-  const masked = new CredentialMasker().mask(
+  const masked = masker.mask(
     whole.length > readMax ? dropCutCredential(whole.slice(0, readMax)) : whole,
     classifyKey(key),
   );

@@ -20,6 +20,8 @@ export interface SubjectVerdict {
   readonly shortTitle?: Title;
   /** The number of other findings that are as severe as the finding in `text`. */
   readonly others: number;
+  /** Set while the first results are awaited. */
+  readonly isChecking?: true;
 }
 
 export const summarizeEtcd = (findings: readonly Finding[]): SubjectVerdict =>
@@ -35,7 +37,7 @@ export function summarizeUnproven(
   }
   // The checks of this host run in the background, and only a later probe brings their results.
   const isWaiting = findHostEtcd(evidence) !== undefined && findLocal(evidence)?.checks === undefined;
-  return isWaiting ? createUnknown('checking') : partlyChecked;
+  return isWaiting ? checking : partlyChecked;
 }
 
 /** The verdict is about the control plane. If it is healthy but a node or workload is not, the label must say so. */
@@ -64,7 +66,7 @@ function summarizeFindings(
   const alike = causes.length > 0 ? causes : severe.slice(0, 1);
   const worst = severity === 'unknown' ? alike.find((finding) => isEssential(finding, essential)) : alike[0];
   if (worst === undefined) {
-    return createUnknown(findings.length === 0 ? 'checking' : 'unknown');
+    return findings.length === 0 ? checking : createUnknown('unknown');
   }
   if (severity === 'unknown') {
     return createUnknown('unknown', `unknown: ${formatFacts(worst.evidence) || worst.title}`);
@@ -94,7 +96,7 @@ export const isAboutBackups = ({ rule }: Finding): boolean => rule === 'backups'
 export function summarizeBackups(findings: readonly Finding[]): SubjectVerdict {
   const own = findings.filter(isAboutBackups);
   if (own.length === 0) {
-    return createUnknown(findings.length === 0 ? 'checking' : 'none known');
+    return findings.length === 0 ? checking : createUnknown('none known');
   }
   const verdict = summarizeFindings(own, [
     own.some(({ rule }) => rule === 'backups') ? 'backups' : 'backup-store',
@@ -113,7 +115,7 @@ export function summarizeKubernetes(
     case 'absent':
       return undefined;
     case 'reading':
-      return createUnknown('checking');
+      return checking;
     case 'failed':
       return check.isFound ? createUnknown('unknown', `unknown: ${check.message}`) : undefined;
     case 'judged':
@@ -121,6 +123,7 @@ export function summarizeKubernetes(
   }
 }
 
+const checking: SubjectVerdict = { ...createUnknown('checking'), isChecking: true };
 export const partlyChecked = createUnknown('partly checked');
 export const newFault = createUnknown('new fault');
 
@@ -133,5 +136,5 @@ function summarizeJudged(check: JudgedKubernetes, { chain, consequences }: Diagn
   if (verdict.severity !== 'ok' || isControlPlaneProven({ findings, chain })) {
     return verdict;
   }
-  return isReading ? createUnknown('checking') : partlyChecked;
+  return isReading ? checking : partlyChecked;
 }

@@ -2,6 +2,7 @@
 
 import { bufferOf } from '../../../base/bytes/buffer-of.js';
 import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { CredentialMasker } from '../../../base/credentials/masker.js';
 import { plainText } from '../../../base/text/plain-text.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { toMaskedLine, type ValueSummary } from '../../../keyspace/values/summary.js';
@@ -13,12 +14,23 @@ import type { Excerpt } from '../value-line.js';
 /** The characters that are kept on each side. No terminal shows more. */
 const contextMax = 200;
 
-function readMaskedLine(key: ByteString, value: Uint8Array, { kind }: ValueSummary): string {
+interface MaskedLine {
+  readonly line: string;
+  readonly hasMasked: boolean;
+}
+
+function readMaskedLine(key: ByteString, value: Uint8Array, { kind }: ValueSummary): MaskedLine {
   if (kind === 'content') {
-    return toMaskedLine(key, plainText(value) ?? '', Number.POSITIVE_INFINITY);
+    const masker = new CredentialMasker();
+    const line = toMaskedLine(key, plainText(value) ?? '', Number.POSITIVE_INFINITY, masker);
+    return { line, hasMasked: masker.hasMasked };
   }
   const described = kind === 'status' ? describeValue(value) : undefined;
-  return described?.kind === 'object' ? compactJson(maskObject(described).tree) : '';
+  if (described?.kind !== 'object') {
+    return { line: '', hasMasked: false };
+  }
+  const masked = maskObject(described);
+  return { line: compactJson(masked.tree), hasMasked: masked !== described };
 }
 
 /** The line has its own white space, and the JSON of an object has escapes that its protobuf lacks. */
@@ -43,10 +55,10 @@ export function findExcerpt(
   summary: ValueSummary,
   sought: string,
 ): Excerpt | 'masked' | undefined {
-  const line = readMaskedLine(key, value, summary);
+  const { line, hasMasked } = readMaskedLine(key, value, summary);
   const hit = findText(line, sought);
   if (hit === undefined) {
-    return line.includes('••') && bufferOf(value).includes(sought) ? 'masked' : undefined;
+    return hasMasked && bufferOf(value).includes(sought) ? 'masked' : undefined;
   }
   const end = hit.index + hit[0].length;
   return {

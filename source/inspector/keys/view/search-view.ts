@@ -120,8 +120,8 @@ function similarLines(search: KeysSearch, columns: number): readonly PaneLine[] 
   if (!search.isDone || search.matchCount > 0 || !search.matches.some(({ isSimilar }) => isSimilar)) {
     return [];
   }
-  const place = placeText(search);
-  const text = `No key${place === 'all keys' ? '' : ` in ${place}`} contains "${safeText(search.text.trim())}". These names are only similar:`;
+  const coversAllKeys = !search.wide?.search.prefix && findLimit(search) === undefined;
+  const text = `No key${coversAllKeys ? '' : ` in ${placeText(search)}`} contains "${safeText(search.text.trim())}". These names are only similar:`;
   return paragraph(text, columns, 'warning').map((row, at) => ({ key: `similar ${at}`, row }));
 }
 

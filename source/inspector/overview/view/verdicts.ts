@@ -12,6 +12,7 @@ import {
   isAboutBackups,
   newFault,
   partlyChecked,
+  type SubjectVerdict,
   summarizeBackups,
   summarizeEtcd,
   summarizeKubernetes,
@@ -38,6 +39,8 @@ export interface Judged extends Required<Statement> {
   readonly ageMs?: number;
   /** True if its findings show no problem. The chain then decides whether it is healthy. */
   readonly isFaultless?: boolean;
+  /** True while its first results are awaited. */
+  readonly isChecking?: boolean | undefined;
 }
 
 type OverviewDiagnosis = Omit<Examined, 'observations'>;
@@ -89,8 +92,8 @@ function countPassed(findings: readonly Finding[]): string {
 }
 
 /** The title and the header say "healthy" already, so a verdict is repeated only if it says more. */
-const addPassed = (text: string, findings: readonly Finding[]): string =>
-  `${text === 'healthy' ? '' : `${text}, `}${countPassed(findings)}`;
+const addPassed = ({ word, text }: SubjectVerdict, findings: readonly Finding[]): string =>
+  text === word ? countPassed(findings) : `${text}, ${countPassed(findings)}`;
 
 /** Adds the reason to "partly checked", unless a finding gives it. */
 function explainPartly({ text }: Statement, { chain }: Diagnosis, name: Judged['name']): string {
@@ -115,8 +118,9 @@ function judgeEtcd({ downSinceMs, evidence }: OverviewState, diagnosis: Overview
   return {
     ...subject,
     severity,
-    text: severity === 'ok' ? addPassed(text, findings) : text,
+    text: severity === 'ok' ? addPassed(verdict, findings) : text,
     findings,
+    isChecking: verdict.isChecking,
     isFaultless: severity === 'ok' || verdict === partlyChecked,
   };
 }
@@ -128,9 +132,9 @@ function judgeKubernetes(state: OverviewState, diagnosis: OverviewDiagnosis): re
     return [];
   }
   const name = 'Kubernetes';
-  const { severity, text } = verdict;
+  const { severity, text, isChecking } = verdict;
   if (check.kind !== 'judged') {
-    return [{ name, severity, text, findings: [] }];
+    return [{ name, severity, text, findings: [], isChecking }];
   }
   const { findings } = diagnosis.ofKubernetes ?? check;
   const ageMs = findAge(state.staleness, ['watch']);
@@ -142,9 +146,17 @@ function judgeKubernetes(state: OverviewState, diagnosis: OverviewDiagnosis): re
     const reason = findNewFault(findings)?.title ?? explainPartly(verdict, diagnosis, name);
     return [{ name, severity, text: reason, findings, isFaultless: true }];
   }
-  const passed = `${addPassed(hasUnhealthyObjects(check) ? `control plane ${text}` : text, findings)}${check.isReading ? ' so far' : ''}`;
+  const scoped = hasUnhealthyObjects(check) ? { ...verdict, text: `control plane ${text}` } : verdict;
+  const passed = `${addPassed(scoped, findings)}${check.isReading ? ' so far' : ''}`;
   return [
-    { name, severity, text: severity === 'ok' ? passed : text, findings, isFaultless: severity === 'ok' },
+    {
+      name,
+      severity,
+      text: severity === 'ok' ? passed : text,
+      findings,
+      isChecking,
+      isFaultless: severity === 'ok',
+    },
   ];
 }
 
@@ -204,7 +216,7 @@ export function describeAll(all: readonly Judged[], diagnosis: Diagnosis): Requi
   }
   const isChecking =
     severity === 'unknown' &&
-    alike.every(({ name, text, isFaultless }) => text === 'checking' || name === 'File' || isFaultless);
+    alike.every((each) => each.isChecking || each.name === 'File' || each.isFaultless);
   return { severity, text: isChecking ? `checking ${names}` : `${severity}: ${names}` };
 }
 

@@ -37,13 +37,13 @@ function formatKey(key: ByteString): string {
   return key.length > keyBytesMax ? `${text}… ${byteSize(key.length)} in all` : text;
 }
 
-function labelledRows(label: string, text: string, columns: number): readonly Row[] {
+function labelledRows(label: string, text: string, columns: number, hasValue: boolean): readonly Row[] {
   const lines = wrap(text, columns - labelWidth);
   const shown = lines.length > keyLinesMax ? [...lines.slice(0, keyLinesMax - 1), `…${lines.at(-1)}`] : lines;
   return shown.map(
     (line, index): Row => [
       span(fit(index === 0 ? label : '', labelWidth), 'dim'),
-      label === 'what' ? markValue(span(line)) : span(line),
+      hasValue ? markValue(span(line)) : span(line),
     ],
   );
 }
@@ -106,10 +106,10 @@ function headRows(change: LoggedChange, columns: number): readonly Row[] {
       : `after ${clockTime(afterMs)} on ${calendarDay(afterMs)}, the last earlier timestamp in the WAL`;
   const came = change.isReplayed === true ? earlier : `${read}, when it arrived here`;
   const when = `${came}; rev ${formatNumber(revision)}`;
-  const facts: readonly (readonly [label: string, text: string])[] = [
+  const facts: readonly (readonly [label: string, text: string, hasValue?: true])[] = [
     [typeWords[type], when],
     ['key', formatKey(key)],
-    ['what', describeChange(change)?.parts.join(' · ') ?? ''],
+    ['what', describeChange(change)?.parts.join(' · ') ?? '', true],
     ['by', writerText(change)],
     ['before', previousText(change)],
     ['now', type === 'deleted' ? 'gone' : factsText(now, size)],
@@ -118,7 +118,7 @@ function headRows(change: LoggedChange, columns: number): readonly Row[] {
   ];
   return facts
     .filter(([, text]) => text !== '')
-    .flatMap(([label, text]) => labelledRows(label, text, columns));
+    .flatMap(([label, text, hasValue = false]) => labelledRows(label, text, columns, hasValue));
 }
 
 /**
