@@ -233,6 +233,7 @@ export class Requester {
       `${safeText(formatS3Url({ bucket, key }))} cannot be ${verb}: ${cause}.`,
       code,
       failure.status,
+      cause,
     );
   }
 }

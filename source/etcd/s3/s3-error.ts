@@ -7,10 +7,13 @@ export class S3Error extends ExpectedError {
   readonly code: string;
   /** The HTTP status. Undefined if no response came. */
   readonly status: number | undefined;
+  /** The cause of a failed request, without the object's URL. */
+  readonly reason: string;
 
-  constructor(message: string, code = '', status?: number) {
+  constructor(message: string, code = '', status?: number, reason = message) {
     super(message);
     this.code = code;
     this.status = status;
+    this.reason = reason;
   }
 }

@@ -5,6 +5,12 @@ import type { YamlMap, YamlValue } from './yaml-value.js';
 /** The text is not valid YAML. `message` names the line. */
 export class YamlError extends ExpectedError {
   override readonly name = 'YamlError';
+  readonly line: number;
+
+  constructor(problem: string, line: number) {
+    super(`line ${line}: ${problem}`);
+    this.line = line;
+  }
 }
 
 /** Undefined if the text is not valid YAML. */
@@ -44,7 +50,7 @@ export function parseYaml(text: string): YamlValue {
 }
 
 function createYamlError(problem: string, offset: number | undefined, lines: LineCounter): YamlError {
-  return new YamlError(`line ${lines.linePos(offset ?? 0).line}: ${problem}`);
+  return new YamlError(problem, lines.linePos(offset ?? 0).line);
 }
 
 /**

@@ -13,6 +13,7 @@ export interface YamlFile {
   readonly readError?: unknown;
   /** The syntax error, with its line. */
   readonly problem?: string;
+  readonly problemLine?: number;
 }
 
 /** Reads and parses a file. The parser is loaded only if the file contains `word`. */
@@ -39,6 +40,8 @@ async function parseFile(file: YamlFile): Promise<YamlFile> {
   try {
     return { ...file, document: parseYaml(file.text) };
   } catch (error) {
-    return error instanceof YamlError ? { ...file, problem: error.message } : Promise.reject(error);
+    return error instanceof YamlError
+      ? { ...file, problem: error.message, problemLine: error.line }
+      : Promise.reject(error);
   }
 }

@@ -61,7 +61,7 @@ function parseDocument(text: string): YamlValue {
   } catch (error) {
     if (error instanceof YamlError) {
       // The rest of the message may quote the file.
-      refuse(`it is not valid YAML or JSON in ${/^line \d+/u.exec(error.message)?.[0]}`);
+      refuse(`it is not valid YAML or JSON in line ${error.line}`);
     }
     throw error;
   }

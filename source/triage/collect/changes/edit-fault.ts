@@ -59,9 +59,9 @@ export async function findEditFault(
   return urls && { kind: 'other-etcd', urls: urls.map(plainUrl) };
 }
 
-function listNamedLines({ path, text, problem }: Manifest, added: readonly DiffLine[], error: string) {
-  if (problem !== undefined) {
-    return added.filter(({ number }) => problem.startsWith(`line ${number}:`));
+function listNamedLines({ path, text, problemLine }: Manifest, added: readonly DiffLine[], error: string) {
+  if (problemLine !== undefined) {
+    return added.filter(({ number }) => number === problemLine);
   }
   // The manifest is valid YAML, so a position in the error is in another file.
   const words = error.replaceAll(/\b(?:line|row) \d+/gu, '');

@@ -169,7 +169,7 @@ function describeOmitted({ earlier }: Edit, restored: string): string | undefine
 }
 
 function buildEarlierText(
-  { text, problem }: Manifest,
+  { text, problemLine }: Manifest,
   { earlier, schema }: Edit,
 ): Pick<ManifestChange, 'restored' | 'isRebuilt' | 'lines'> {
   const wanted = omitForcedCluster(earlier);
@@ -187,25 +187,29 @@ function buildEarlierText(
   return {
     restored,
     isRebuilt: true,
-    lines: text.trim() === '' ? [] : listDamagedLines(restored, text, problem),
+    lines: text.trim() === '' ? [] : listDamagedLines(restored, text, problemLine),
   };
 }
 
 /** More differing lines than this mean that the file has another layout than kubeadm's. */
 const damagedMax = 12;
 
-function listDamagedLines(restored: string, text: string, problem = ''): readonly DiffLine[] {
+function listDamagedLines(
+  restored: string,
+  text: string,
+  problemLine: number | undefined,
+): readonly DiffLine[] {
   const lines = text.split('\n');
   const damaged = listDiffLines(restored, lines.map(omitComment).join('\n')).filter(
     ({ sign, number }) =>
       sign === '-' || !/^\s*(?:#|$|status: \{\}|creationTimestamp: null)/u.test(lines[number - 1] ?? ''),
   );
-  const number = Number(/^line (\d+)/u.exec(problem)?.[1] ?? 0);
   if (damaged.length > damagedMax) {
-    return number > 0 ? [quoteFileLine(text, number)] : [];
+    return problemLine === undefined ? [] : [quoteFileLine(text, problemLine)];
   }
   // The lines next to the syntax error come first, because the screen may have room for only a few.
-  const isNear = (line: DiffLine): boolean => Math.abs(line.number - number) <= 1;
+  const isNear = (line: DiffLine): boolean =>
+    problemLine !== undefined && Math.abs(line.number - problemLine) <= 1;
   return [...damaged.filter(isNear), ...damaged.filter((line) => !isNear(line))];
 }
 

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { formatCount, formatNumber } from '../../../../base/text/quantities.js';
-import { dropPeriod } from '../../../../base/text/sentence.js';
 import type { StoredBackup } from '../../../../etcd/backup-store/list-backups.js';
 import { openObjectSource } from '../../../../etcd/backup-store/object-source.js';
 import type { Bucket } from '../../../../etcd/s3/bucket.js';
@@ -103,14 +102,14 @@ const keepS3Error = (error: unknown): S3Error | Promise<never> =>
  * Judges a backup whose read has failed. A denial only shows that this access key may not read, so the backup counts.
  * But nobody can read an archived object, or an object whose KMS key is unusable.
  */
-function judgeFailedRead({ code, status = 500, message }: S3Error, isArchived = false): Quality {
+function judgeFailedRead({ code, status = 500, message, reason }: S3Error, isArchived = false): Quality {
   if (code === 'AccessDenied') {
     return isArchived
       ? { reason: 'it is in an archive storage class, so it cannot be read at once' }
       : 'good';
   }
   return code === 'InvalidObjectState' || (code.startsWith('KMS.') && !isTransient({ status, code, message }))
-    ? { reason: dropPeriod(message).replace(/^s3:.*? cannot be read: /u, 'it cannot be read: ') }
+    ? { reason: `it cannot be read: ${reason}` }
     : { unread: message };
 }
 
