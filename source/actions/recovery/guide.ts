@@ -59,8 +59,8 @@ import {
   nameLocal,
   nameOwn,
 } from '../../triage/evidence/host/shared-host.js';
-import { isAnswering } from '../../triage/evidence/peers/answers.js';
 import { listBrokenVoterPaths } from '../../triage/evidence/peers/broken-paths.js';
+import { isResponding } from '../../triage/evidence/peers/responses.js';
 import {
   describeRunning,
   describeSide,
@@ -505,7 +505,7 @@ function describeMembers(
       const reason = hasNeverRun(evidence, member)
         ? 'it was added, and has never started.'
         : findFailure(status);
-      return `${name}: ${reason}${isAnswering(evidence, member) ? ' It runs: its peer port answers.' : ''}${isOwn ? ` Its database here has revision ${formatNumber(stored)}.` : ''}`;
+      return `${name}: ${reason}${isResponding(evidence, member) ? ' It runs: its peer port answers.' : ''}${isOwn ? ` Its database here has revision ${formatNumber(stored)}.` : ''}`;
     }
     const { revision, raftIndex, term } = status.value;
     const data = `revision ${formatNumber(revision)}, raft index ${formatNumber(raftIndex)}, term ${formatNumber(term)}`;
@@ -538,13 +538,13 @@ function describeFirstSteps(evidence: ClusterEvidence): readonly Text[] {
       member.status.why.reason !== 'not-permitted' &&
       !isOutOfReach(member) &&
       !isUnstarted(member) &&
-      !isAnswering(evidence, member) &&
+      !isResponding(evidence, member) &&
       member !== explained &&
       // The procedure starts the members that share this host.
       !isLocalDown(evidence, member) &&
       !isMissingHere(evidence, member),
   );
-  const startAdded = findVoters(evidence).some((each) => isUnstarted(each) && !isAnswering(evidence, each))
+  const startAdded = findVoters(evidence).some((each) => isUnstarted(each) && !isResponding(evidence, each))
     ? [
         placeSettings(
           message`If the member that was added can be started, with ${setting('initial-cluster-state', 'existing')}, do that: nothing is lost then.`,

@@ -57,7 +57,7 @@ export type Trait =
   | 'follows-shortage'
   /** Only a critical cause of slowness explains it. */
   | 'follows-stall'
-  /** The answer of a peer shows the cause, so longer timeouts would not change the finding. */
+  /** The response of a peer shows the cause, so longer timeouts would not change the finding. */
   | 'proven-by-answer'
   /** The finding says only that its link does not work, and names no cause. */
   | 'symptom'

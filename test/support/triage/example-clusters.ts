@@ -14,7 +14,7 @@ import type {
 } from '../../../source/triage/evidence/cluster/evidence.js';
 import type { ChangedFiles } from '../../../source/triage/evidence/configuration/changed-files.js';
 import type { LogEvidence } from '../../../source/triage/evidence/logs/evidence.js';
-import type { OwnRow, PeerAnswer, PeerRow } from '../../../source/triage/evidence/peers/evidence.js';
+import type { OwnRow, PeerResponse, PeerRow } from '../../../source/triage/evidence/peers/evidence.js';
 import type { StartCause } from '../../../source/triage/evidence/start/cause.js';
 import type { CauseDetails } from '../../../source/triage/evidence/start/details.js';
 import type { EtcdRule } from '../../../source/triage/rules/judge-etcd.js';
@@ -40,7 +40,7 @@ import {
 import { kineOf } from './kine-evidence.js';
 import { contendedCpu, withBusyClient, withCounts, withHostLoad } from './load-evidence.js';
 import { type EvidenceChange, flatten, withLocal } from './local.js';
-import { answering, rowOf } from './peer-table.js';
+import { memberResponse, rowOf } from './peer-table.js';
 import { lossyTraffic, withReadSeries } from './read-series.js';
 import { withSteadyCalls } from './refused-calls.js';
 import { splitOf } from './split-evidence.js';
@@ -174,8 +174,8 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
     withStartCause(downWithQuorum, wrongOwner),
   ],
   quorum: [
-    clusterOf([memberOf(1), silentMember(2), silentMember(3)], { quorumRead: noAnswer() }),
-    clusterOf(membersOf(3), { quorumRead: noAnswer() }),
+    clusterOf([memberOf(1), silentMember(2), silentMember(3)], { quorumRead: noResponse() }),
+    clusterOf(membersOf(3), { quorumRead: noResponse() }),
   ],
   leader: [
     clusterOf([1, 2, 3].map((ordinal) => withStatus(ordinal, { leader: undefined }))),
@@ -191,7 +191,7 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
   'member-answers': [
     clusterOf(
       [1, 2, 3].map((ordinal) => silentMember(ordinal)),
-      { quorumRead: noAnswer() },
+      { quorumRead: noResponse() },
     ),
     clusterOf([memberOf(1), memberOf(2), silentMember(3)]),
     withDownMember({ clusterId, memberId: memberId(1), members: [] }),
@@ -205,13 +205,13 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
       ...withDownMember(undefined),
       members: [silentMember(1)],
       knownFrom: ['configuration'],
-      quorumRead: noAnswer(),
+      quorumRead: noResponse(),
     },
     clusterOf([...membersOf(3), { ...silentMember(4), isLearner: true }]),
     clusterOf([...membersOf(3), unstartedMember(4)]),
     clusterOf(
       [1, 2, 3].map((ordinal) => silentMember(ordinal, 'tls')),
-      { quorumRead: noAnswer() },
+      { quorumRead: noResponse() },
     ),
     clusterOf([memberOf(1), memberOf(2), silentMember(3, 'tls')]),
   ],
@@ -281,7 +281,7 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
       split: { rivals: [], readAtMs: probedAtMs },
     },
   ],
-  'member-reads': [clusterOf(membersOf(3), { memberReads: [{ id: memberId(3), result: noAnswer() }] })],
+  'member-reads': [clusterOf(membersOf(3), { memberReads: [{ id: memberId(3), result: noResponse() }] })],
   'peer-paths': [
     ...(['authority', 'expired', 'address', 'usage', 'name', 'missing', 'unknown'] as const).flatMap(
       (reason) =>
@@ -289,8 +289,8 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
           withBrokenPaths({ kind: 'tls-fails', refusal: { by, reason }, detail: 'CERT_REJECTED' }),
         ),
     ),
-    withBrokenPaths(answering, { dialError: { line: 'proxyconnect tcp: connection refused' } }),
-    withBrokenPaths(answering, {}, { url: 'https://10.0.0.241:2380', closure: 'blocked' }),
+    withBrokenPaths(memberResponse, { dialError: { line: 'proxyconnect tcp: connection refused' } }),
+    withBrokenPaths(memberResponse, {}, { url: 'https://10.0.0.241:2380', closure: 'blocked' }),
     withBrokenPaths({ kind: 'unknown-name', isFinal: false }),
     withBrokenPaths({ kind: 'no-route' }),
     withBrokenPaths({ kind: 'silent' }, { sign: { kind: 'port', port: 22 } }),
@@ -555,17 +555,17 @@ function withSlowNetwork(from: number, to: number): MemberEvidence {
   });
 }
 
-function withBrokenPaths(answer: PeerAnswer, more: Partial<PeerRow> = {}, own?: OwnRow): ClusterEvidence {
+function withBrokenPaths(response: PeerResponse, more: Partial<PeerRow> = {}, own?: OwnRow): ClusterEvidence {
   return clusterOf([memberOf(1), silentMember(2), silentMember(3)], {
     host: hostOf(),
-    quorumRead: noAnswer(),
+    quorumRead: noResponse(),
     start: {
       causes: [],
       unchecked: [],
       lastRun: undefined,
       isThorough: true,
       examinedAtMs: probedAtMs,
-      peers: { own, rows: [2, 3].map((ordinal) => rowOf(ordinal, answer, more)) },
+      peers: { own, rows: [2, 3].map((ordinal) => rowOf(ordinal, response, more)) },
     },
   });
 }
@@ -629,7 +629,7 @@ function withGrowth(): ClusterEvidence {
   return clusterOf(members, { history: { ...calmHistory(members), sizes } });
 }
 
-function noAnswer(): ClusterEvidence['quorumRead'] {
+function noResponse(): ClusterEvidence['quorumRead'] {
   return { known: false, why: { reason: 'timeout', message: 'no response in 1,500 ms' } };
 }
 

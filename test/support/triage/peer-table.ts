@@ -1,8 +1,8 @@
 import type { KnownMember } from '../../../source/etcd/distributions/known-members.js';
-import type { PeerAnswer, PeerRow } from '../../../source/triage/evidence/peers/evidence.js';
+import type { PeerResponse, PeerRow } from '../../../source/triage/evidence/peers/evidence.js';
 import { memberOf, probedAtMs } from './cluster-evidence.js';
 
-export const answering: PeerAnswer = {
+export const memberResponse: PeerResponse = {
   kind: 'member',
   members: [1, 2, 3].map((ordinal) => memberOf(ordinal)),
 };
@@ -10,11 +10,11 @@ export const answering: PeerAnswer = {
 /** @param member a member, or the ordinal of a usual member */
 export function rowOf(
   member: number | KnownMember,
-  answer = answering,
+  response = memberResponse,
   more: Partial<PeerRow> = {},
 ): PeerRow {
   const known = typeof member === 'number' ? memberOf(member) : member;
-  return { member: known, url: known.peerUrls[0] ?? '', answer, askedAtMs: probedAtMs, ...more };
+  return { member: known, url: known.peerUrls[0] ?? '', response, askedAtMs: probedAtMs, ...more };
 }
 
 /** The row of a member whose client port responds, and whose peer port is silent. */

@@ -10,16 +10,16 @@ import { message, setting } from '../../../messages/message.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { findVoters, isRunning, memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
 import { findHostEtcd, findMemberOnHost } from '../../../triage/evidence/host/own-member.js';
-import type { PeerAnswer } from '../../../triage/evidence/peers/evidence.js';
+import type { PeerResponse } from '../../../triage/evidence/peers/evidence.js';
 import type { ReadHost } from '../../../triage/probe.js';
 import type { PlanCheck, PlanMember } from '../plan.js';
 import { cautionCheck, failCheck, passCheck } from '../plan-checks.js';
 
 /** The answers that prove a listener with the URL's scheme. */
-const listening: readonly PeerAnswer['kind'][] = ['member', 'untested', 'tls-fails', 'hangs-up', 'stalls'];
+const listening: readonly PeerResponse['kind'][] = ['member', 'untested', 'tls-fails', 'hangs-up', 'stalls'];
 
-const isListening = (answers: readonly PeerAnswer[]): boolean =>
-  answers.some(({ kind }) => listening.includes(kind));
+const isListening = (responses: readonly PeerResponse[]): boolean =>
+  responses.some(({ kind }) => listening.includes(kind));
 
 /**
  * Refuses to take a working URL from a member while another running voter does not listen at its own. If the member's
@@ -48,10 +48,10 @@ export async function checkEarlierUpdates(
     : [passCheck('the other voters that run listen at their peer URLs')];
 }
 
-function refuseUnfinished(member: MemberEvidence, answers: readonly PeerAnswer[]): readonly PlanCheck[] {
-  const other = answers.find((answer) => answer.kind === 'other-scheme');
+function refuseUnfinished(member: MemberEvidence, responses: readonly PeerResponse[]): readonly PlanCheck[] {
+  const other = responses.find((response) => response.kind === 'other-scheme');
   // The check of the quorum counts a member that is down.
-  if (isListening(answers) || !(isRunning(member) || other !== undefined)) {
+  if (isListening(responses) || !(isRunning(member) || other !== undefined)) {
     return [];
   }
   const [name, urls] = [memberLabel(member), safeText(member.peerUrls.join())];

@@ -25,7 +25,7 @@ import {
   findServingOnHost,
 } from '../../../triage/evidence/host/own-member.js';
 import { nameOwn } from '../../../triage/evidence/host/shared-host.js';
-import { findPeerTable, listReachedMembers } from '../../../triage/evidence/peers/answers.js';
+import { findPeerTable, listReachedMembers } from '../../../triage/evidence/peers/responses.js';
 import type { ClusterSide } from '../../../triage/evidence/split-brain/evidence.js';
 import {
   describeRunning,

@@ -28,8 +28,8 @@ import {
   findMemberOnHost,
   findViewByKey,
 } from '../../../triage/evidence/host/own-member.js';
-import { listPeerLists } from '../../../triage/evidence/peers/answers.js';
 import { listBrokenVoterPaths } from '../../../triage/evidence/peers/broken-paths.js';
+import { listPeerLists } from '../../../triage/evidence/peers/responses.js';
 import { isFrozenOrBlocked, type StartCause } from '../../../triage/evidence/start/cause.js';
 import type { CauseId } from '../../../triage/evidence/start/cause-ids.js';
 import { canJoinByStart } from '../../../triage/evidence/start/start-doubt.js';

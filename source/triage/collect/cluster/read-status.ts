@@ -90,7 +90,7 @@ export async function collectEvidence(
     silentEndpoints: results.flatMap(({ endpoint, status }) => (status.known ? [] : endpoint)),
     cutOff: list.known && list.value.isUndecided ? undefined : describeCutOff(context, responding),
     quorumRead: preferVoterFailure(
-      await retryOnOthers(firstRead, listAnswering(members), ({ endpoint }) =>
+      await retryOnOthers(firstRead, listResponding(members), ({ endpoint }) =>
         readWithQuorum(context, { endpoint, anyCluster: true }),
       ),
       members,
@@ -121,7 +121,7 @@ async function nameSqlStore(context: ProbeContext, isListLikeProxy: boolean): Pr
 }
 
 /** A member that refuses its status still says whether it has a leader: without one, it serves no login. */
-const listAnswering = (members: readonly MemberEvidence[]): readonly MemberEvidence[] => [
+const listResponding = (members: readonly MemberEvidence[]): readonly MemberEvidence[] => [
   ...members.filter(({ status }) => status.known),
   ...members.filter(({ status }) => !status.known && status.why.reason === 'not-permitted'),
 ];

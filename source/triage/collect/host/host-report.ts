@@ -19,7 +19,7 @@ import type { HostLoadEvidence } from '../../evidence/load/evidence.js';
 import type { PeerTraffic } from '../../evidence/load/stalls.js';
 import type { LogEvidence } from '../../evidence/logs/evidence.js';
 import type { RunRecord } from '../../evidence/logs/runs.js';
-import type { PeerAnswer, PeerTable } from '../../evidence/peers/evidence.js';
+import type { PeerResponse, PeerTable } from '../../evidence/peers/evidence.js';
 import type { SplitEvidence } from '../../evidence/split-brain/evidence.js';
 import type { Examination, StartEvidence } from '../../evidence/start/cause.js';
 import { addOwnFailure } from '../peers/peer-contact.js';
@@ -55,7 +55,7 @@ export interface HostProbes {
     evidence: ClusterEvidence,
     earlier: PeerTable | undefined,
   ): Promise<PeerTable | undefined>;
-  askPeerUrls(urls: readonly string[], evidence: ClusterEvidence): Promise<readonly PeerAnswer[]>;
+  askPeerUrls(urls: readonly string[], evidence: ClusterEvidence): Promise<readonly PeerResponse[]>;
   findSplit(evidence: ClusterEvidence, signal: AbortSignal): Promise<SplitEvidence>;
   examineSetup(etcd: HostEtcd, urls: SetupUrls): Promise<Examination>;
   compareWithProcess(etcd: HostEtcd, task: ComparisonTask): Promise<ProbeResult<ChangedFiles | undefined>>;

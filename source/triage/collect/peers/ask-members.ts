@@ -12,10 +12,16 @@ import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
-import { isUnconnected } from '../../evidence/peers/answers.js';
-import type { OwnRow, PeerAnswer, PeerRow, PeerSettings, PeerTable } from '../../evidence/peers/evidence.js';
+import type {
+  OwnRow,
+  PeerResponse,
+  PeerRow,
+  PeerSettings,
+  PeerTable,
+} from '../../evidence/peers/evidence.js';
+import { isUnconnected } from '../../evidence/peers/responses.js';
 import type { Member } from '../configuration/member.js';
-import { askPeer, type PeerQuestion } from './ask-peer.js';
+import { askPeer, type PeerRequest } from './ask-peer.js';
 import { findHostSign, sshPort } from './host-signs.js';
 import { isConnectedTo, type LiveConnections } from './live-connections.js';
 import { explainClosure } from './own-port.js';
@@ -27,7 +33,7 @@ const loggedAgeMaxMs = 5 * minuteMs;
 export interface Survey {
   readonly evidence: ClusterEvidence;
   readonly setup: Member;
-  readonly question: PeerQuestion;
+  readonly request: PeerRequest;
   readonly peers: readonly Peer[];
 }
 
@@ -45,36 +51,39 @@ export async function askMember(
   live: LiveConnections | undefined,
   earlier: PeerTable | undefined,
 ): Promise<{ readonly peer: Peer; readonly row: PeerRow }> {
-  const { evidence, question } = survey;
+  const { evidence, request } = survey;
   const { member, places } = peer;
   const before = earlier?.rows.find(
     ({ url, askedAtMs }) => member.peerUrls.includes(url) && evidence.probedAtMs - askedAtMs < loggedAgeMaxMs,
   );
   const common = { member: toKnown(member), askedAtMs: evidence.probedAtMs };
   const connected = places.find((place) => live !== undefined && isConnectedTo(place, live));
-  if (connected?.url.startsWith('https:') === true && !question.canHandshake) {
-    return { peer, row: { ...common, url: connected.url, answer: { kind: 'untested' } } };
+  if (connected?.url.startsWith('https:') === true && !request.canHandshake) {
+    return { peer, row: { ...common, url: connected.url, response: { kind: 'untested' } } };
   }
   if (
     connected !== undefined &&
     before !== undefined &&
-    /^(?:tls-fails|hangs-up)$/u.test(before.answer.kind)
+    /^(?:tls-fails|hangs-up)$/u.test(before.response.kind)
   ) {
-    return { peer, row: { ...common, url: before.url, answer: before.answer, askedAtMs: before.askedAtMs } };
+    return {
+      peer,
+      row: { ...common, url: before.url, response: before.response, askedAtMs: before.askedAtMs },
+    };
   }
   const asked = await askBestUrl(
     member,
     places.map(({ url }) => url),
-    question,
+    request,
   );
-  if (!isUnconnected(asked.answer)) {
+  if (!isUnconnected(asked.response)) {
     return { peer, row: { ...common, ...asked } };
   }
   const hasSshSign =
-    asked.answer.kind === 'silent' && before?.sign?.kind === 'port' && before.sign.port === sshPort;
+    asked.response.kind === 'silent' && before?.sign?.kind === 'port' && before.sign.port === sshPort;
   const [movedTo, sign] = await Promise.all([
     findMove(survey, member),
-    hasSshSign ? before.sign : findHostSign(member, asked.answer),
+    hasSshSign ? before.sign : findHostSign(member, asked.response),
   ]);
   return {
     peer,
@@ -85,48 +94,48 @@ export async function askMember(
 async function askBestUrl(
   { status }: MemberEvidence,
   urls: readonly string[],
-  question: PeerQuestion,
+  request: PeerRequest,
 ): Promise<AskedUrl> {
-  const rank = (answer: PeerAnswer): number =>
-    Number(answer.kind !== 'member') + Number(isUnconnected(answer));
-  const all = await Promise.all(urls.map((url) => askUrl(url, question)));
-  const best = all.reduce((one, other) => (rank(other.answer) < rank(one.answer) ? other : one));
-  return best.answer.kind === 'member' && !status.known
-    ? { ...best, versions: await readPeerVersions(best.url, question) }
+  const rank = (response: PeerResponse): number =>
+    Number(response.kind !== 'member') + Number(isUnconnected(response));
+  const all = await Promise.all(urls.map((url) => askUrl(url, request)));
+  const best = all.reduce((one, other) => (rank(other.response) < rank(one.response) ? other : one));
+  return best.response.kind === 'member' && !status.known
+    ? { ...best, versions: await readPeerVersions(best.url, request) }
     : best;
 }
 
-type AskedUrl = Pick<PeerRow, 'url' | 'answer' | keyof PeerSettings>;
+type AskedUrl = Pick<PeerRow, 'url' | 'response' | keyof PeerSettings>;
 
-async function askUrl(url: string, question: PeerQuestion): Promise<AskedUrl> {
+async function askUrl(url: string, request: PeerRequest): Promise<AskedUrl> {
   let shown: PeerCertificate | undefined;
   const onCertificate = (certificate: PeerCertificate): void => {
     shown = certificate;
   };
-  const answer = await askPeer(url, { ...question, tls: { ...question.tls, onCertificate } });
-  return { url, answer, ...(shown?.raw !== undefined && { certificate: toServedCertificate(shown) }) };
+  const response = await askPeer(url, { ...request, tls: { ...request.tls, onCertificate } });
+  return { url, response, ...(shown?.raw !== undefined && { certificate: toServedCertificate(shown) }) };
 }
 
 /** etcd serves the present content of its certificate file, so the own port needs no handshake. */
-function readOwnCertificate({ setup, question }: Survey, url: string): PeerSettings {
+function readOwnCertificate({ setup, request }: Survey, url: string): PeerSettings {
   const isServed = url.startsWith('https:') && !setup.settings.get('peer-client-cert-file');
-  const [leaf] = isServed && question.tls.cert !== undefined ? listCertificates(question.tls.cert) : [];
+  const [leaf] = isServed && request.tls.cert !== undefined ? listCertificates(request.tls.cert) : [];
   return leaf === undefined ? {} : { certificate: toServedCertificate(leaf.toLegacyObject()) };
 }
 
 /** The peers keep their connections after `member update`, also if the new URL has a scheme that etcd does not serve. */
 async function findOtherScheme(
-  { setup, question }: Survey,
+  { setup, request }: Survey,
   { peerUrls }: MemberEvidence,
-): Promise<Pick<OwnRow, 'answer'>> {
+): Promise<Pick<OwnRow, 'response'>> {
   const listeners = setup.settings.get('listen-peer-urls') ?? 'http:';
   const [url] = peerUrls;
   if (url === undefined || peerUrls.some((each) => listeners.includes(`${each.split(':')[0]}:`))) {
     return {};
   }
   // A proxy may stand in front of the port.
-  const answer = await askPeer(url, question);
-  return answer.kind === 'other-scheme' ? { answer } : {};
+  const response = await askPeer(url, request);
+  return response.kind === 'other-scheme' ? { response } : {};
 }
 
 export async function askOwnMember(
@@ -139,13 +148,13 @@ export async function askOwnMember(
     const settings = readOwnCertificate(survey, place.url);
     return { url: place.url, isCalled: true, ...settings, ...(await findOtherScheme(survey, own)) };
   }
-  const { evidence, setup, question, peers } = survey;
+  const { evidence, setup, request, peers } = survey;
   const urls = own.peerUrls.filter(parseEndpointUrl);
   if (urls.length === 0 || peers.every(({ member }) => member.name === '')) {
     return { url: place.url };
   }
-  const asked = await askBestUrl(own, urls, question);
-  if (!isUnconnected(asked.answer)) {
+  const asked = await askBestUrl(own, urls, request);
+  if (!isUnconnected(asked.response)) {
     return asked;
   }
   const [movedTo, closure] = await Promise.all([
@@ -155,25 +164,25 @@ export async function askOwnMember(
   return { ...asked, movedTo, closure };
 }
 
-/** Checks whether the cluster answers at another URL that this host's settings have for the member. */
+/** Checks whether the cluster responds at another URL that this host's settings have for the member. */
 async function findMove(
-  { setup, question }: Survey,
+  { setup, request }: Survey,
   { name, peerUrls }: KnownMember,
 ): Promise<string | undefined> {
   const [url] = listConfigured(setup.etcd).find((each) => each.name === name)?.peerUrls ?? [];
   if (
     url === undefined ||
-    question.clusterId === undefined ||
+    request.clusterId === undefined ||
     isLoopbackUrl(url) ||
     sharesUrl([url], peerUrls)
   ) {
     return undefined;
   }
-  return (await askPeer(url, question)).kind === 'member' ? url : undefined;
+  return (await askPeer(url, request)).kind === 'member' ? url : undefined;
 }
 
 /** etcd ignores `--initial-cluster` after its first start, so its other addresses matter only while it does not serve. */
-export function askUnlisted({ evidence, setup, question }: Survey): Promise<readonly PeerRow[]> {
+export function askUnlisted({ evidence, setup, request }: Survey): Promise<readonly PeerRow[]> {
   const listed = evidence.members.flatMap(({ peerUrls }) => peerUrls);
   const configured = findDownMember(evidence) === undefined ? [] : listConfigured(setup.etcd).slice(1);
   const urls = configured
@@ -183,7 +192,7 @@ export function askUnlisted({ evidence, setup, question }: Survey): Promise<read
     urls.map(async (url) => ({
       member: undefined,
       url,
-      answer: await askPeer(url, question),
+      response: await askPeer(url, request),
       askedAtMs: evidence.probedAtMs,
     })),
   );

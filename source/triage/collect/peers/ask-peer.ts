@@ -1,4 +1,4 @@
-/** Asks one peer URL for its member list as etcd does, and names the answer. */
+/** Asks one peer URL for its member list as etcd does, and names the response. */
 
 import { X509Certificate } from 'node:crypto';
 import type { PeerCertificate } from 'node:tls';
@@ -13,10 +13,10 @@ import {
 } from '../../../etcd/client/peer-port.js';
 import { type HostAndPort, parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import { noteGap } from '../../../host/probe-budget.js';
-import type { PeerAnswer } from '../../evidence/peers/evidence.js';
+import type { PeerResponse } from '../../evidence/peers/evidence.js';
 import { readRefusal } from './certificate-refusal.js';
 
-export interface PeerQuestion extends PeerOptions {
+export interface PeerRequest extends PeerOptions {
   /** The id of this host's cluster. */
   readonly clusterId: bigint | undefined;
   /** False if this process lacks a file of etcd's handshake, as for a user who may not read the key. */
@@ -25,15 +25,15 @@ export interface PeerQuestion extends PeerOptions {
   readonly allowedNames: { readonly commonNames: readonly string[]; readonly hosts: readonly string[] };
 }
 
-export async function askPeer(url: string, question: PeerQuestion): Promise<PeerAnswer> {
+export async function askPeer(url: string, request: PeerRequest): Promise<PeerResponse> {
   let shown: PeerCertificate | undefined;
   const onCertificate = (certificate: PeerCertificate): void => {
     shown = certificate;
-    question.tls.onCertificate?.(certificate);
+    request.tls.onCertificate?.(certificate);
   };
-  const answer = await requestAnswer(url, { ...question, tls: { ...question.tls, onCertificate } });
+  const response = await sendRequest(url, { ...request, tls: { ...request.tls, onCertificate } });
   if (shown?.raw === undefined || !url.startsWith('https:')) {
-    return answer;
+    return response;
   }
   const detail = safeText(
     `its certificate is for CN=${shown.subject?.CN ?? ''}, from the CA CN=${shown.issuer?.CN ?? ''}`.slice(
@@ -41,34 +41,34 @@ export async function askPeer(url: string, question: PeerQuestion): Promise<Peer
       200,
     ),
   );
-  if (answer.kind === 'tls-fails' && answer.refusal.by === 'this-host') {
-    return { ...answer, detail: `${answer.detail}; ${detail}` };
+  if (response.kind === 'tls-fails' && response.refusal.by === 'this-host') {
+    return { ...response, detail: `${response.detail}; ${detail}` };
   }
-  return isAllowed(shown, question)
-    ? answer
+  return isAllowed(shown, request)
+    ? response
     : { kind: 'tls-fails', refusal: { by: 'this-host', reason: 'name' }, detail };
 }
 
 const isAllowed = (
   { raw, subject }: PeerCertificate,
-  { allowedNames: { commonNames, hosts } }: PeerQuestion,
+  { allowedNames: { commonNames, hosts } }: PeerRequest,
 ): boolean =>
   commonNames.length + hosts.length === 0 ||
   commonNames.includes(String(subject?.CN)) ||
   hosts.some((host) => coversHost(new X509Certificate(raw), host));
 
-async function requestAnswer(url: string, question: PeerQuestion): Promise<PeerAnswer> {
+async function sendRequest(url: string, request: PeerRequest): Promise<PeerResponse> {
   const startMs = performance.now();
-  const first = await requestPeerCluster(url, question);
+  const first = await requestPeerCluster(url, request);
   const isCut = 'outcome' in first && isClosed(first.outcome);
   // etcd closes a stalled connection after 5 s, which is before the timeout of a repeated probe.
-  const hasStalled = isCut && !first.hasHandshake && performance.now() - startMs > question.timeoutMs;
+  const hasStalled = isCut && !first.hasHandshake && performance.now() - startMs > request.timeoutMs;
   // A member that is stopping closes a connection too, and refuses the next.
-  const result = isCut && !hasStalled ? await requestPeerCluster(url, question) : first;
+  const result = isCut && !hasStalled ? await requestPeerCluster(url, request) : first;
   const address = parseEndpointUrl(url);
   if (!('outcome' in result)) {
     const { clusterId, members } = result;
-    return clusterId === (question.clusterId ?? clusterId)
+    return clusterId === (request.clusterId ?? clusterId)
       ? { kind: 'member', members }
       : { kind: 'other-cluster', clusterId, members };
   }
@@ -80,9 +80,9 @@ async function requestAnswer(url: string, question: PeerQuestion): Promise<PeerA
   }
   if (result.outcome === 'timeout' || hasStalled) {
     noteLatePeer(url);
-    return { kind: 'stalls', losesLargePackets: await losesLargePackets(address, question) };
+    return { kind: 'stalls', losesLargePackets: await losesLargePackets(address, request) };
   }
-  return address.secure ? explainTls(url, address, result, question) : explainPlain(url, result, question);
+  return address.secure ? explainTls(url, address, result, request) : explainPlain(url, result, request);
 }
 
 const noteLatePeer = (url: string): void =>
@@ -95,7 +95,7 @@ async function explainFailedConnection(
   url: string,
   address: HostAndPort,
   outcome: string,
-): Promise<PeerAnswer> {
+): Promise<PeerResponse> {
   if (outcome === 'EAI_AGAIN') {
     noteLatePeer(url);
   }
@@ -117,17 +117,17 @@ async function explainFailedConnection(
 
 const isClosed = (outcome: string): boolean => outcome === 'ECONNRESET' || outcome === 'EPIPE';
 
-const reportOther = ({ outcome, status }: PeerFailure): PeerAnswer => ({
+const reportOther = ({ outcome, status }: PeerFailure): PeerResponse => ({
   kind: 'no-peer-port',
   detail: status === undefined ? safeText(outcome) : `HTTP ${status}`,
 });
 
 /** etcd's TLS listener closes a plain connection. */
-async function explainPlain(url: string, failure: PeerFailure, question: PeerQuestion): Promise<PeerAnswer> {
+async function explainPlain(url: string, failure: PeerFailure, request: PeerRequest): Promise<PeerResponse> {
   if (!isClosed(failure.outcome) && !failure.outcome.startsWith('HPE_')) {
     return reportOther(failure);
   }
-  const secure = await requestPeerCluster(url.replace(/^http/iu, 'https'), question);
+  const secure = await requestPeerCluster(url.replace(/^http/iu, 'https'), request);
   // A host that is set up for http has no CA, but a certificate proves TLS too.
   return !('outcome' in secure) || secure.hasHandshake || readRefusal(secure.outcome) !== undefined
     ? { kind: 'other-scheme', served: 'https' }
@@ -138,16 +138,16 @@ async function explainTls(
   url: string,
   address: HostAndPort,
   failure: PeerFailure,
-  question: PeerQuestion,
-): Promise<PeerAnswer> {
+  request: PeerRequest,
+): Promise<PeerResponse> {
   // EPROTO stands for a port without TLS and for alerts, and only a bare handshake tells them apart. A TLS port must get
   // no plain request, because etcd would log the message that is a sign of another scheme.
   const outcome =
     failure.outcome === 'EPROTO'
-      ? await tryHandshake(address, question.tls, question.timeoutMs)
+      ? await tryHandshake(address, request.tls, request.timeoutMs)
       : failure.outcome;
   if (/WRONG_VERSION|PACKET_LENGTH/u.test(outcome)) {
-    const plain = await requestPeerCluster(url.replace(/^https/iu, 'http'), question);
+    const plain = await requestPeerCluster(url.replace(/^https/iu, 'http'), request);
     return 'outcome' in plain ? reportOther(plain) : { kind: 'other-scheme', served: 'http' };
   }
   const refusal = readRefusal(outcome);
@@ -155,7 +155,7 @@ async function explainTls(
   if (refusal === undefined && !hasHungUp) {
     return reportOther({ ...failure, outcome });
   }
-  if (!question.canHandshake) {
+  if (!request.canHandshake) {
     return { kind: 'untested' };
   }
   return refusal === undefined

@@ -5,7 +5,7 @@ import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import type { MemberEvidence } from '../../evidence/cluster/evidence.js';
-import type { HostSign, PeerAnswer } from '../../evidence/peers/evidence.js';
+import type { HostSign, PeerResponse } from '../../evidence/peers/evidence.js';
 
 /** It is short, because most hosts with a silent peer port are off. */
 const timeoutMs = 500;
@@ -13,7 +13,7 @@ export const sshPort = 22;
 
 export async function findHostSign(
   member: MemberEvidence,
-  { kind }: PeerAnswer,
+  { kind }: PeerResponse,
 ): Promise<HostSign | undefined> {
   const [client] = listPorts(member, []);
   // A stopped etcd refuses connections too, so then only an open client port is a sign.

@@ -7,8 +7,8 @@ import { canonicalHost, isLoopbackUrl } from '../../../host/network/address-synt
 import { connectPort } from '../../../host/network/connect-port.js';
 import { hasAddress } from '../../../host/network/local-address.js';
 import type { Settings } from '../../../host/settings.js';
-import { isUnconnected } from '../../evidence/peers/answers.js';
 import type { OwnCalls, PeerRow } from '../../evidence/peers/evidence.js';
+import { isUnconnected } from '../../evidence/peers/responses.js';
 
 /**
  * Finds out whether the voters accept connections from this host, and whether their packets reach the address that it
@@ -18,11 +18,11 @@ import type { OwnCalls, PeerRow } from '../../evidence/peers/evidence.js';
 export async function probeOutboundPath(
   ownUrl: string,
   settings: Settings,
-  calls: readonly Pick<PeerRow, 'url' | 'answer'>[],
+  calls: readonly Pick<PeerRow, 'url' | 'response'>[],
   { tls, timeoutMs }: PeerOptions,
 ): Promise<OwnCalls | undefined> {
   const advertised = canonicalHost(parseEndpointUrl(ownUrl)?.host ?? '');
-  const peer = parseEndpointUrl(calls.find(({ answer }) => !isUnconnected(answer))?.url ?? '');
+  const peer = parseEndpointUrl(calls.find(({ response }) => !isUnconnected(response))?.url ?? '');
   // An address that is not on this host may lead here through NAT or a proxy.
   if (
     peer === undefined ||
@@ -40,7 +40,7 @@ export async function probeOutboundPath(
     return { advertised, source, isRejected: false, isReached: true };
   }
   const isRejected =
-    calls.every(({ answer }) => answer.kind === 'hangs-up') &&
+    calls.every(({ response }) => response.kind === 'hangs-up') &&
     !mayConnectDifferently(settings) &&
     lacksAddress(tls.cert, source);
   const outcome = await connectPort(

@@ -1,4 +1,4 @@
-/** Makes the table of peers: the answer of each peer port, the connections of etcd itself, and the calls that it rejects. */
+/** Makes the table of peers: the response of each peer port, the connections of etcd itself, and the calls that it rejects. */
 
 import { readPeerTls } from '../../../etcd/client/peer-port.js';
 import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
@@ -9,13 +9,13 @@ import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
-import { isUnconnected, mustCall } from '../../evidence/peers/answers.js';
 import type { PeerRow, PeerTable } from '../../evidence/peers/evidence.js';
+import { isUnconnected, mustCall } from '../../evidence/peers/responses.js';
 import { listWorkingVoters } from '../../evidence/start/member-list.js';
 import { isEnabled, type Member, readMember } from '../configuration/member.js';
 import { findBlockingRules } from '../network/blocking-rule.js';
 import { askMember, askOwnMember, askUnlisted, type Survey } from './ask-members.js';
-import type { PeerQuestion } from './ask-peer.js';
+import type { PeerRequest } from './ask-peer.js';
 import { type LiveConnections, readConnections, watchConnections } from './live-connections.js';
 import { readMemberAccess } from './member-access.js';
 import { probeOutboundPath } from './outbound-path.js';
@@ -51,13 +51,13 @@ export async function probePeers(
   const ports = others.flatMap(({ peerUrls }) =>
     peerUrls.flatMap((url) => parseEndpointUrl(url)?.port ?? []),
   );
-  const [question, peers, ownPlace, watch] = await Promise.all([
-    prepareQuestion(setup, evidence),
+  const [request, peers, ownPlace, watch] = await Promise.all([
+    prepareRequest(setup, evidence),
     Promise.all(others.map(locatePeer)),
     resolveUrl(ownUrl),
     watchConnections(ports, listOwnPorts(setup, ownUrl)),
   ]);
-  const survey = { evidence, setup, question, peers };
+  const survey = { evidence, setup, request, peers };
   const [asked, ownRow, unlisted] = await Promise.all([
     Promise.all(peers.map((peer) => askMember(survey, peer, watch?.first, earlier))),
     own && askOwnMember(survey, own, ownPlace, watch?.first),
@@ -68,8 +68,11 @@ export async function probePeers(
       ...row,
       ...(live && seen && readConnections(peers, peer, ownPlace, live, seen)),
     }));
-  const isSound = ({ answer, hasConnection, isCalling, sharedAddress }: PeerRow): boolean =>
-    answer.kind === 'member' && hasConnection !== false && isCalling !== false && sharedAddress === undefined;
+  const isSound = ({ response, hasConnection, isCalling, sharedAddress }: PeerRow): boolean =>
+    response.kind === 'member' &&
+    hasConnection !== false &&
+    isCalling !== false &&
+    sharedAddress === undefined;
   const hasLeader = findValue(own?.status)?.leader !== undefined;
   // The young stream of a follower does not count at the first probe, and only its calls prove a shared address.
   const allPlaces = peers.flatMap(({ places }) => places);
@@ -90,19 +93,19 @@ export async function probePeers(
   const ofVoters = rows.filter(({ member }) => voters.some(({ id }) => id === member?.id));
   const mayBeFiltered =
     ownRow?.closure !== undefined ||
-    rows.some(({ answer, sign, isCalling }) =>
-      answer.kind === 'member'
-        ? isCalling === false && ownRow?.answer?.kind !== 'refused'
-        : answer.kind === 'silent' || sign || isCalling,
+    rows.some(({ response, sign, isCalling }) =>
+      response.kind === 'member'
+        ? isCalling === false && ownRow?.response?.kind !== 'refused'
+        : response.kind === 'silent' || sign || isCalling,
     );
   const [calls, access] = await Promise.all([
-    probeOutboundPath(ownUrl, setup.settings, ofVoters, question),
+    probeOutboundPath(ownUrl, setup.settings, ofVoters, request),
     mayBeFiltered ? readMemberAccess(host, evidence.members) : undefined,
   ]);
   return { own: ownRow, rows: [...rows, ...unlisted], calls, access };
 }
 
-async function prepareQuestion(setup: Member, evidence: ClusterEvidence): Promise<PeerQuestion> {
+async function prepareRequest(setup: Member, evidence: ClusterEvidence): Promise<PeerRequest> {
   const files = await readPeerTls(setup.host, setup.etcd);
   const list = (flag: string): readonly string[] =>
     setup.settings.get(flag)?.split(',').filter(Boolean) ?? [];
@@ -128,9 +131,9 @@ async function addLog(
   return Promise.all(
     rows.map(async (row, index) => {
       const { member, hosts = [] } = peers[index] ?? {};
-      const isJoining = member?.clientUrls.length === 0 && row.answer.kind !== 'member';
+      const isJoining = member?.clientUrls.length === 0 && row.response.kind !== 'member';
       // Before 3.6, the line does not say which port was called. On the host of a stopped member, the caller is a client.
-      const mayCall = row.isCalling !== true && (isJoining || !isUnconnected(row.answer));
+      const mayCall = row.isCalling !== true && (isJoining || !isUnconnected(row.response));
       const rejected = mayCall
         ? findRejectedCalls(entries, { hosts, isJoining }, listedHosts, probedAtMs)
         : undefined;
@@ -148,7 +151,7 @@ async function addBlockingRules(
   const targets = rows.flatMap((row, index) => {
     const { addresses: [address] = [], port = 0 } =
       peers[index]?.places.find(({ url }) => url === row.url) ?? {};
-    return address !== undefined && isUnconnected(row.answer) ? [{ row, address, port }] : [];
+    return address !== undefined && isUnconnected(row.response) ? [{ row, address, port }] : [];
   });
   const rules = targets.length === 0 ? [] : await findBlockingRules(setup.host, targets);
   return rows.map((row) => ({ ...row, blockingRule: rules[targets.findIndex((each) => each.row === row)] }));

@@ -3,7 +3,7 @@
 import { parseLooseVersion } from '../../../../node-core/shared/etcd-version.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { findDownMember } from '../host/down-member.js';
-import { isAnswering } from '../peers/answers.js';
+import { isResponding } from '../peers/responses.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { findClusterVersion, findVersion } from './member-settings.js';
 import { findVoters, isDown, memberLabel } from './responding-members.js';
@@ -13,7 +13,7 @@ export interface NewerEntryCrash {
   readonly isSeen: boolean;
   /** The voters on other hosts that are down. */
   readonly others: readonly MemberEvidence[];
-  /** Such as `the cluster version is 3.4, and m2 runs 3.6.4`. Empty if no newer member answers. */
+  /** Such as `the cluster version is 3.4, and m2 runs 3.6.4`. Empty if no newer member responds. */
   readonly versions: string;
 }
 
@@ -27,7 +27,7 @@ export function findNewerEntryCrash(evidence: ClusterEvidence): NewerEntryCrash 
   const own = findDownMember(evidence);
   const isSeen = own?.causes.some(({ id }) => id === 'newer-entry') === true;
   const others = findVoters(evidence).filter(
-    (member) => member !== own?.member && isDown(member) && !isAnswering(evidence, member),
+    (member) => member !== own?.member && isDown(member) && !isResponding(evidence, member),
   );
   const versions = describeNewerMembers(evidence);
   return isSeen || (versions !== '' && others.length > 0) ? { isSeen, others, versions } : undefined;

@@ -3,7 +3,7 @@ import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { findFailure } from '../../../host/probe-result.js';
 import { type DownMember, findDownMember, isDamaged, isListComplete } from '../host/down-member.js';
 import { findHostEtcd, findMemberOnHost } from '../host/own-member.js';
-import { findPeerRow, isUnconnected } from '../peers/answers.js';
+import { findPeerRow, isUnconnected } from '../peers/responses.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { countUnseenVoters, measureMargin } from './margin.js';
 import {
@@ -30,7 +30,7 @@ export function findLossByPeerPorts(
   const { needed, unprobed } = measureMargin(evidence);
   const closed = findVoters(evidence).filter((each) => {
     const row = findPeerRow(evidence, each);
-    return row !== undefined && isUnconnected(row.answer) && row.hasConnection !== true;
+    return row !== undefined && isUnconnected(row.response) && row.hasConnection !== true;
   });
   return unprobed === 0 || unprobed - closed.length >= needed ? undefined : { down, closed };
 }

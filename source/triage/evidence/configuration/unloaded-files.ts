@@ -3,9 +3,9 @@
 import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { findLocal } from '../host/own-member.js';
-import { findPeerRow } from '../peers/answers.js';
 import { type BrokenPath, listBrokenPaths } from '../peers/broken-paths.js';
 import type { CertificateRefusal } from '../peers/evidence.js';
+import { findPeerRow } from '../peers/responses.js';
 import type { ChangedFile, ChangedFiles, EditedSetting } from './changed-files.js';
 import type { CertificateRole } from './details.js';
 
@@ -38,9 +38,9 @@ export function listPathsOfOldAuthority(evidence: ClusterEvidence): readonly Bro
     return [];
   }
   return listBrokenPaths(evidence).filter(({ member }) => {
-    const { answer, dialError, rejected } = findPeerRow(evidence, member) ?? {};
+    const { response, dialError, rejected } = findPeerRow(evidence, member) ?? {};
     const isAccepted =
-      answer?.kind === 'member' || (answer?.kind === 'tls-fails' && answer.refusal.by === 'peer');
+      response?.kind === 'member' || (response?.kind === 'tls-fails' && response.refusal.by === 'peer');
     return isAccepted && [dialError?.refusal, rejected?.refusal].some(refusesAuthority);
   });
 }

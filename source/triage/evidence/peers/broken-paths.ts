@@ -1,4 +1,4 @@
-/** Decides which answers of the table are faults of a path. A stopped member or a lost host explains none of these. */
+/** Decides which responses of the table are faults of a path. A stopped member or a lost host explains none of these. */
 
 import { cacheLast } from '../../../base/cache-last.js';
 import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
@@ -11,8 +11,8 @@ import { isMissingHere } from '../host/missing-member.js';
 import { findLocal, findLocalOf, findMemberOnHost, findServingOnHost } from '../host/own-member.js';
 
 import type { BlockingRule } from '../network/firewall.js';
-import { findPeerRow, findPeerTable, isUnconnected, mustCall } from './answers.js';
 import type { CertificateRefusal, DialError, HostSign, OwnRow, PeerRow, PeerTable } from './evidence.js';
+import { findPeerRow, findPeerTable, isUnconnected, mustCall } from './responses.js';
 
 export type PathFault =
   | { readonly step: 'name' | 'route' | 'large-packets' | 'hang-up' | 'no-peer-port' | 'other-cluster' }
@@ -24,9 +24,9 @@ export type PathFault =
   | { readonly step: 'certificate'; readonly refusal: CertificateRefusal }
   /** The member's calls come from an address that is not its own, so this host rejects them. */
   | { readonly step: 'source'; readonly source: string }
-  /** The member answers this process, but etcd cannot call it. */
+  /** The member responds to this process, but etcd cannot call it. */
   | { readonly step: 'dial'; readonly error: DialError }
-  /** The member answers, but has no connection to this host. */
+  /** The member responds, but has no connection to this host. */
   | { readonly step: 'no-calls' }
   /** The listed peer URL of this host's own member accepts no connection. */
   | { readonly step: 'own-port'; readonly closure: NonNullable<OwnRow['closure']> };
@@ -80,7 +80,7 @@ export const isLoopbackSetting = ({ member, fault }: BrokenPath): boolean =>
 function findOwnFault(
   evidence: ClusterEvidence,
   { rows }: PeerTable,
-  { answer, closure, movedTo }: OwnRow,
+  { response, closure, movedTo }: OwnRow,
   own: MemberEvidence,
 ): PathFault | undefined {
   if (
@@ -97,9 +97,9 @@ function findOwnFault(
     return { step: 'moved' };
   }
   // If no peer runs, the scheme explains nothing, and must not stand in the way of a recovery.
-  const hasRunningPeer = rows.some((row) => !isUnconnected(row.answer));
-  if (answer?.kind === 'other-scheme' || answer?.kind === 'no-peer-port') {
-    const step = answer.kind === 'other-scheme' ? 'scheme' : answer.kind;
+  const hasRunningPeer = rows.some((row) => !isUnconnected(row.response));
+  if (response?.kind === 'other-scheme' || response?.kind === 'no-peer-port') {
+    const step = response.kind === 'other-scheme' ? 'scheme' : response.kind;
     return hasRunningPeer && (step === 'scheme' || own.status.known) ? { step } : undefined;
   }
   // A member that has stopped since its status listens nowhere, whatever its flags say.
@@ -119,8 +119,8 @@ const lacksCalls = (evidence: ClusterEvidence, row: PeerRow): boolean =>
   row.isCalling === false && mustCall(evidence, findPeerTable(evidence)?.own, row);
 
 /** That this host is up says nothing about the path to a member that is stopped here. */
-const isStoppedHere = (evidence: ClusterEvidence, member: MemberEvidence, { answer }: PeerRow): boolean =>
-  answer.kind === 'refused' &&
+const isStoppedHere = (evidence: ClusterEvidence, member: MemberEvidence, { response }: PeerRow): boolean =>
+  response.kind === 'refused' &&
   !member.status.known &&
   (findLocalOf(evidence, member)?.isListening === false || isMissingHere(evidence, member));
 
@@ -130,14 +130,14 @@ function findFault(evidence: ClusterEvidence, member: MemberEvidence, row: PeerR
   if (member.peerUrls.every(isLoopbackUrl) && isOnOtherHost(ownUrl, row.url)) {
     return { step: 'loopback' };
   }
-  if (row.answer.kind === 'other-cluster') {
-    return isOtherClusterReported(evidence, member, row.answer.clusterId)
+  if (row.response.kind === 'other-cluster') {
+    return isOtherClusterReported(evidence, member, row.response.clusterId)
       ? undefined
       : { step: 'other-cluster' };
   }
   // The finding about a member that has never started says if its address is wrong.
   const isMisplaced =
-    isListedAsNew(member) && (isUnconnected(row.answer) || row.rejected?.isOtherSource === true);
+    isListedAsNew(member) && (isUnconnected(row.response) || row.rejected?.isOtherSource === true);
   const incoming = isMisplaced && row.rejected?.isOtherSource === true ? undefined : findIncomingFault(row);
   if (incoming?.step === 'source' || isMisplaced) {
     return incoming;
@@ -174,7 +174,7 @@ function findOutgoingFault(
   member: MemberEvidence,
   row: PeerRow,
 ): PathFault | undefined {
-  const { answer, sign, dialError } = row;
+  const { response, sign, dialError } = row;
   if (row.movedTo !== undefined) {
     return { step: 'moved' };
   }
@@ -185,11 +185,11 @@ function findOutgoingFault(
     sign?.kind === 'client-url' ||
     row.isCalling === true ||
     findMembersInContact(evidence, member.id).length > 0;
-  switch (answer.kind) {
+  switch (response.kind) {
     case 'unknown-name': {
       // The name of a deleted host or pod does not resolve either.
-      const lacksOwnName = findPeerTable(evidence)?.own?.answer?.kind === 'unknown-name';
-      return !answer.isFinal || lacksOwnName || runs ? { step: 'name' } : undefined;
+      const lacksOwnName = findPeerTable(evidence)?.own?.response?.kind === 'unknown-name';
+      return !response.isFinal || lacksOwnName || runs ? { step: 'name' } : undefined;
     }
     case 'no-route':
       return { step: 'route' };
@@ -197,18 +197,18 @@ function findOutgoingFault(
     case 'silent':
       return findBlockade(row, runs);
     case 'stalls':
-      return answer.losesLargePackets ? { step: 'large-packets' } : undefined;
+      return response.losesLargePackets ? { step: 'large-packets' } : undefined;
     case 'other-scheme':
       return { step: 'scheme' };
     case 'tls-fails':
-      return { step: 'certificate', refusal: answer.refusal };
+      return { step: 'certificate', refusal: response.refusal };
     case 'hangs-up':
       return { step: 'hang-up' };
     case 'no-peer-port':
       // Anything may have the address of a lost host by now.
       return member.status.known || runs ? { step: 'no-peer-port' } : undefined;
     default:
-      if (dialError?.refusal !== undefined && answer.kind === 'untested') {
+      if (dialError?.refusal !== undefined && response.kind === 'untested') {
         return { step: 'certificate', refusal: dialError.refusal };
       }
       return dialError && { step: 'dial', error: dialError };
@@ -216,13 +216,13 @@ function findOutgoingFault(
 }
 
 function findBlockade(
-  { answer, sign, blockingRule, isCalling }: PeerRow,
+  { response, sign, blockingRule, isCalling }: PeerRow,
   runs: boolean,
 ): PathFault | undefined {
   if (blockingRule !== undefined) {
     return { step: 'firewall', rule: blockingRule };
   }
-  const isRefused = answer.kind === 'refused';
+  const isRefused = response.kind === 'refused';
   // A member that has stopped a moment ago refuses, and was heard from.
   const isUp = sign !== undefined || isCalling === true || (runs && !isRefused);
   return isUp ? { step: 'tcp', isRefused, sign } : undefined;

@@ -8,9 +8,9 @@ import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import { isListedAsNew } from '../cluster/responding-members.js';
 import { findMemberOnHost } from '../host/own-member.js';
-import { findPeerTable, isReached } from './answers.js';
 import { listBrokenPaths } from './broken-paths.js';
-import type { OwnRow, PeerAnswer, PeerRow } from './evidence.js';
+import type { OwnRow, PeerResponse, PeerRow } from './evidence.js';
+import { findPeerTable, isReached } from './responses.js';
 
 export interface PathCell {
   readonly state: 'works' | 'fails' | 'unknown';
@@ -35,7 +35,7 @@ const fails = (text: string): PathCell => ({ state: 'fails', text });
 export function listPeerLines(evidence: ClusterEvidence): readonly PeerLine[] {
   const { own: ownRow, rows = [] } = findPeerTable(evidence) ?? {};
   const own = findMemberOnHost(evidence);
-  const isStopped = ownRow?.answer?.kind === 'refused' && ownRow.closure === undefined;
+  const isStopped = ownRow?.response?.kind === 'refused' && ownRow.closure === undefined;
   const isLoopback = ({ peerUrls }: KnownMember): boolean =>
     listBrokenPaths(evidence).some(
       ({ member, fault }) => fault.step === 'loopback' && sharesUrl(member.peerUrls, peerUrls),
@@ -77,45 +77,50 @@ const closures = {
   'other-address': 'not an address of this host',
 } as const;
 
-function describeOwn({ answer, closure, movedTo }: OwnRow): PathCell {
+function describeOwn({ response, closure, movedTo }: OwnRow): PathCell {
   if (movedTo !== undefined) {
     return fails(`this host, which answers at ${safeText(movedTo)}`);
   }
   if (closure !== undefined) {
     return fails(closures[closure]);
   }
-  if (answer?.kind === 'refused' || (answer?.kind === 'unknown-name' && !answer.isFinal)) {
+  if (response?.kind === 'refused' || (response?.kind === 'unknown-name' && !response.isFinal)) {
     // A lookup also times out while it waits behind those of the other names.
     return {
       state: 'unknown',
-      text: answer.kind === 'refused' ? 'this host, where etcd is down' : 'this host',
+      text: response.kind === 'refused' ? 'this host, where etcd is down' : 'this host',
     };
   }
   // The probe of the own port stands for no path between two members, so its certificate errors say nothing.
   const isTelling =
-    answer !== undefined && !/^(?:member|other-cluster|tls-fails|hangs-up|untested)$/u.test(answer.kind);
-  return isTelling ? fails(`this host: ${describeAnswer(answer)}`) : works('this host');
+    response !== undefined && !/^(?:member|other-cluster|tls-fails|hangs-up|untested)$/u.test(response.kind);
+  return isTelling ? fails(`this host: ${describeResponse(response)}`) : works('this host');
 }
 
 function describeOutgoing(row: PeerRow, own: MemberEvidence | undefined): PathCell {
-  const { answer, sign, movedTo, sharedAddress, dialError } = row;
+  const { response, sign, movedTo, sharedAddress, dialError } = row;
   if (movedTo !== undefined) {
     return fails(`it answers at ${safeText(movedTo)}`);
   }
   if (sharedAddress !== undefined) {
     return fails(`leads to ${sharedAddress}`);
   }
-  if (row.hasConnection === true && answer.kind !== 'no-peer-port' && !('members' in answer)) {
-    return works(`etcd is connected${isReached(row) ? '' : `; a new connection: ${describeAnswer(answer)}`}`);
+  if (row.hasConnection === true && response.kind !== 'no-peer-port' && !('members' in response)) {
+    return works(
+      `etcd is connected${isReached(row) ? '' : `; a new connection: ${describeResponse(response)}`}`,
+    );
   }
-  if (dialError !== undefined && (answer.kind === 'member' || answer.kind === 'untested')) {
+  if (dialError !== undefined && (response.kind === 'member' || response.kind === 'untested')) {
     return fails('etcd logs that its calls fail');
   }
-  if (answer.kind === 'member') {
-    return works(`this cluster${describeListing(answer.members, own)}`);
+  if (response.kind === 'member') {
+    return works(`this cluster${describeListing(response.members, own)}`);
   }
   const although = sign?.kind === 'port' ? `, although port ${sign.port} responds` : '';
-  return { state: answer.kind === 'untested' ? 'unknown' : 'fails', text: describeAnswer(answer) + although };
+  return {
+    state: response.kind === 'untested' ? 'unknown' : 'fails',
+    text: describeResponse(response) + although,
+  };
 }
 
 /** Says how a peer lists this host's member, if that differs from this host's list. */
@@ -135,27 +140,27 @@ function describeListing(members: readonly KnownMember[], own: MemberEvidence | 
   return isListedAsNew(listed) && !isListedAsNew(own) ? ', with this member as unstarted' : '';
 }
 
-export function describeAnswer(answer: PeerAnswer): string {
-  switch (answer.kind) {
+export function describeResponse(response: PeerResponse): string {
+  switch (response.kind) {
     case 'unknown-name':
-      return answer.isFinal ? 'the name does not resolve' : 'the resolver does not answer';
+      return response.isFinal ? 'the name does not resolve' : 'the resolver does not answer';
     case 'no-route':
       return 'the network is unreachable';
     case 'refused':
     case 'silent':
-      return answer.kind;
+      return response.kind;
     case 'stalls':
-      return answer.losesLargePackets ? 'only small packets arrive' : 'accepts, then silent';
+      return response.losesLargePackets ? 'only small packets arrive' : 'accepts, then silent';
     case 'other-scheme':
-      return `serves ${answer.served}, listed as ${answer.served === 'http' ? 'https' : 'http'}`;
+      return `serves ${response.served}, listed as ${response.served === 'http' ? 'https' : 'http'}`;
     case 'tls-fails':
-      return answer.refusal.by === 'peer' ? 'TLS: it refuses this host' : 'TLS: this host refuses it';
+      return response.refusal.by === 'peer' ? 'TLS: it refuses this host' : 'TLS: this host refuses it';
     case 'hangs-up':
       return 'hangs up after TLS';
     case 'no-peer-port':
-      return `no peer port: ${answer.detail}`;
+      return `no peer port: ${response.detail}`;
     case 'other-cluster':
-      return `another cluster: ${hexId(answer.clusterId)}`;
+      return `another cluster: ${hexId(response.clusterId)}`;
     case 'member':
       return 'this cluster';
     case 'untested':
@@ -163,12 +168,12 @@ export function describeAnswer(answer: PeerAnswer): string {
   }
 }
 
-function describeIncoming({ rejected, isCalling, answer }: PeerRow): PathCell | undefined {
+function describeIncoming({ rejected, isCalling, response }: PeerRow): PathCell | undefined {
   if (rejected !== undefined) {
     return fails(`${formatCount(rejected.count, 'call')} rejected`);
   }
   if (isCalling === true) {
     return works('calls this host');
   }
-  return isCalling === false && answer.kind === 'member' ? fails('no call arrives') : undefined;
+  return isCalling === false && response.kind === 'member' ? fails('no call arrives') : undefined;
 }

@@ -12,7 +12,7 @@ export interface CertificateRefusal {
 }
 
 /** The result of a request for the member list at a peer URL. Its texts are safe. */
-export type PeerAnswer =
+export type PeerResponse =
   /** `isFinal` is false if the resolver itself has failed. */
   | { readonly kind: 'unknown-name'; readonly isFinal: boolean }
   | { readonly kind: 'no-route' }
@@ -81,7 +81,7 @@ export interface PeerRow extends PeerSettings {
   readonly member: KnownMember | undefined;
   /** The URL that works best, because etcd tries each. */
   readonly url: string;
-  readonly answer: PeerAnswer;
+  readonly response: PeerResponse;
   /** Wall time in milliseconds. */
   readonly askedAtMs: number;
   /** Whether etcd itself has a live connection to that URL. Undefined if the sockets do not show it. */
@@ -90,7 +90,7 @@ export interface PeerRow extends PeerSettings {
   readonly isCalling?: boolean | undefined;
   readonly sign?: HostSign | undefined;
   readonly blockingRule?: BlockingRule | undefined;
-  /** The URL in this host's settings at which the cluster answers instead. */
+  /** The URL in this host's settings at which the cluster responds instead. */
   readonly movedTo?: string | undefined;
   /** Set if its name leads to this address, which belongs to another member too. */
   readonly sharedAddress?: string | undefined;
@@ -101,7 +101,7 @@ export interface PeerRow extends PeerSettings {
 /** The listed peer URL of this host's member. It is asked only while no peer is connected to it. */
 export interface OwnRow extends Pick<PeerRow, 'url' | 'movedTo'>, PeerSettings {
   readonly isCalled?: boolean;
-  readonly answer?: PeerAnswer | undefined;
+  readonly response?: PeerResponse | undefined;
   /** Why it accepts no connection, if this host shows that. */
   readonly closure?: 'blocked' | 'not-listening' | 'other-address' | undefined;
 }
@@ -131,7 +131,7 @@ export interface PeerTable {
   readonly own?: OwnRow | undefined;
   /** The other members. */
   readonly rows: readonly PeerRow[];
-  /** Set only if a firewall can explain an answer. */
+  /** Set only if a firewall can explain a response. */
   readonly access?: MemberAccess | undefined;
   readonly calls?: OwnCalls | undefined;
 }

@@ -9,9 +9,9 @@ import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import { findVoters, namesOf } from '../cluster/responding-members.js';
 import { findHostEtcd, findLocal, findMemberOnHost, isManagedCluster } from '../host/own-member.js';
-import { findPeerRow, findPeerTable } from '../peers/answers.js';
 import { listBrokenPaths } from '../peers/broken-paths.js';
 import type { OwnCalls } from '../peers/evidence.js';
+import { findPeerRow, findPeerTable } from '../peers/responses.js';
 import type { StartCause } from './cause.js';
 import {
   type Addition,
@@ -146,7 +146,7 @@ export function describeJoinObstacle(evidence: ClusterEvidence): string | undefi
   }
   // A name may resolve in etcd's container.
   const isBlocked = (voter: MemberEvidence): boolean =>
-    findPeerRow(evidence, voter)?.answer.kind !== 'member' &&
+    findPeerRow(evidence, voter)?.response.kind !== 'member' &&
     listBrokenPaths(evidence).some(({ member, fault }) => member === voter && fault.step !== 'name');
   return voters.length > 0 && voters.every(isBlocked)
     ? `this host gets no member list from the peer port of ${namesOf(voters)}`

@@ -7,7 +7,7 @@ import type { ClusterEvidence } from '../cluster/evidence.js';
 import { isListedAsNew, quorumSize } from '../cluster/responding-members.js';
 import { hasNoWrites } from '../data-directories/own-data.js';
 import { findHostEtcd, findLocal, findMemberOnHost } from '../host/own-member.js';
-import { listPeerLists, type PeerList } from '../peers/answers.js';
+import { listPeerLists, type PeerList } from '../peers/responses.js';
 import type { CauseId } from './cause-ids.js';
 
 /**

@@ -5,8 +5,8 @@ import { memberLabel } from '../cluster/responding-members.js';
 import { createMountCause } from '../disk/mounts.js';
 import { chainFacts } from '../facts.js';
 import { findLocal, findMemberOnHost } from '../host/own-member.js';
-import { listPeerLists, listReachedMembers } from '../peers/answers.js';
 import { listBrokenPaths } from '../peers/broken-paths.js';
+import { listPeerLists, listReachedMembers } from '../peers/responses.js';
 import {
   hasCorrection,
   isMisdirected,

@@ -28,7 +28,7 @@ import { isLocalDown } from '../../evidence/host/local-down.js';
 import { isMissingHere } from '../../evidence/host/missing-member.js';
 import { findHostEtcd, findLocal, hasSeveralLocal, listLocalViews } from '../../evidence/host/own-member.js';
 import { nameHostOf } from '../../evidence/host/shared-host.js';
-import { describeAbsence, isAnswering } from '../../evidence/peers/answers.js';
+import { describeAbsence, isResponding } from '../../evidence/peers/responses.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
 import { joinSteps } from '../../result/finding.js';
 import { buildTitle } from '../../result/title.js';
@@ -59,7 +59,7 @@ const responseCodes = [
   'data-ahead-of-cluster',
 ] as const;
 type ResponseVerdict = Verdict<(typeof responseCodes)[number]>;
-export const memberAnswersRule = defineRule(
+export const memberResponsesRule = defineRule(
   'member-answers',
   'members',
   responseCodes,
@@ -138,7 +138,7 @@ function reportNoResponses(evidence: ClusterEvidence): readonly ResponseVerdict[
     ? ''
     : `; then check the network to ${them}`;
   const check = message`on ${nameHostOf(evidence, others, hosts)}, ${describeFirstChecks(evidence, others)}${network}`;
-  const running = others.filter((member) => isAnswering(evidence, member));
+  const running = others.filter((member) => isResponding(evidence, member));
   const silence =
     running.length === 0
       ? 'no member responds'

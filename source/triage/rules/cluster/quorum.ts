@@ -29,7 +29,7 @@ import { isLocalDown } from '../../evidence/host/local-down.js';
 import { findHostEtcd, isManagedCluster } from '../../evidence/host/own-member.js';
 import { nameHostOf } from '../../evidence/host/shared-host.js';
 import { learnerProgress } from '../../evidence/membership/learner-progress.js';
-import { describeAbsence, isAnswering } from '../../evidence/peers/answers.js';
+import { describeAbsence, isResponding } from '../../evidence/peers/responses.js';
 import type { Advice } from '../../result/finding.js';
 import { buildTitle } from '../../result/title.js';
 import { defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
@@ -112,7 +112,7 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin): Verdict<C
   const { member: own, past } = findDownMember(evidence) ?? {};
   // `suggestWithoutQuorum` has the steps for the members that share this host.
   const remote = silent.filter((member) => !isLocalDown(evidence, member));
-  const stopped = remote.filter((member) => !isAnswering(evidence, member));
+  const stopped = remote.filter((member) => !isResponding(evidence, member));
   const startable = stopped.filter((member) => member !== own && !isUnstarted(member));
   const others = startable.map(memberLabel);
   const running = remote.filter((member) => member !== own && !stopped.includes(member));

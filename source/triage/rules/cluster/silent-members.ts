@@ -34,8 +34,8 @@ import {
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findHostEtcd, findLocal } from '../../evidence/host/own-member.js';
 import { belongsHere, findSharedView, nameHostOf } from '../../evidence/host/shared-host.js';
-import { describeAbsence, findPeerRow, isAnswering } from '../../evidence/peers/answers.js';
 import { listBrokenPaths } from '../../evidence/peers/broken-paths.js';
+import { describeAbsence, findPeerRow, isResponding } from '../../evidence/peers/responses.js';
 import { type Advice, joinSteps } from '../../result/finding.js';
 import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
@@ -86,7 +86,7 @@ export function judgeSilentMembers(
   const groupByState = (members: readonly MemberEvidence[]) =>
     listGroups(members, (member) =>
       [
-        isAnswering(evidence, member),
+        isResponding(evidence, member),
         listBrokenPaths(evidence).some((path) => path.member === member),
       ].join(),
     );
@@ -125,7 +125,7 @@ export function describeFailures(members: readonly MemberEvidence[]): readonly s
   });
 }
 
-/** Replaces the advice to start a member whose peer port answers. */
+/** Replaces the advice to start a member whose peer port responds. */
 export const examineRunning = (members: readonly MemberEvidence[]): Text =>
   message`etcd runs on the ${members.length === 1 ? 'host' : 'hosts'} of ${namesOf(members)}. To see why it serves no client, run there: ${onOtherHost('triage')}`;
 
@@ -133,7 +133,7 @@ function judgeDownVoters(evidence: ClusterEvidence, down: Group<MemberEvidence>)
   const host = nameHostOf(evidence, down, down.length === 1 ? 'its host' : 'their hosts');
   const isLast = measureMargin(evidence).spare === 0;
   const replacement = suggestReplacement(evidence, down);
-  const isSilent = down.every((member) => findPeerRow(evidence, member)?.answer.kind === 'silent');
+  const isSilent = down.every((member) => findPeerRow(evidence, member)?.response.kind === 'silent');
   const ifRunning = message`if etcd runs there, look for a firewall: ${onOtherHost('triage')} on that host names its rule`;
   const check = down.every(isUnpublished)
     ? message`run ${onOtherHost('triage')}, which shows why it has not started`
@@ -150,7 +150,7 @@ function judgeDownVoters(evidence: ClusterEvidence, down: Group<MemberEvidence>)
     ],
     next: joinSteps(message`on ${host}, ${check}`, isSilent ? ifRunning : '', replacement.next),
     commands: replacement.commands,
-    ...(isAnswering(evidence, down[0]) && { next: examineRunning(down), commands: [] }),
+    ...(isResponding(evidence, down[0]) && { next: examineRunning(down), commands: [] }),
     ...suggestContainerStart(evidence, down),
   };
 }
@@ -286,7 +286,7 @@ function judgeDownLearners(evidence: ClusterEvidence, down: Group<MemberEvidence
     evidence: describeFailures(down),
     next: message`on ${nameHostOf(evidence, down, 'its host')}, ${describeFirstChecks(evidence, down)}. If the learner is not needed any more, remove it`,
     commands: first.id === undefined ? [] : [removalCommand(first.id)],
-    ...(isAnswering(evidence, first) && { next: examineRunning(down), commands: [] }),
+    ...(isResponding(evidence, first) && { next: examineRunning(down), commands: [] }),
   };
 }
 
@@ -302,7 +302,7 @@ const adviceByReason: Readonly<Partial<Record<ProbeFailureReason, string>>> = {
 function judgeUnprobed(evidence: ClusterEvidence, members: Group<MemberEvidence>): Verdict<Code> {
   const names = namesOf(members);
   if (members.every((member) => isUnpublished(member) && !isRunning(member))) {
-    const next = members.every((member) => isAnswering(evidence, member))
+    const next = members.every((member) => isResponding(evidence, member))
       ? examineRunning(members)
       : message`on ${nameHostOf(evidence, members, members.length === 1 ? 'its host' : 'their hosts')}, ${describeFirstChecks(evidence, members)}`;
     return {
@@ -327,7 +327,7 @@ function judgeAdded(evidence: ClusterEvidence, member: MemberEvidence): Verdict<
     return {
       ...judgeUnstarted(member, measureMargin(evidence).spare === 0),
       ...blameAddress(evidence, member),
-      ...(isAnswering(evidence, member) && {
+      ...(isResponding(evidence, member) && {
         ...buildTitle(
           'not joined',
           `the member added for ${safeText(member.peerUrls[0] ?? '')} answers only on the peer port`,
@@ -383,9 +383,9 @@ function blameAddress(
   evidence: ClusterEvidence,
   member: MemberEvidence,
 ): Pick<Verdict, 'title' | 'titleParts' | 'evidence' | 'next' | 'commands'> | undefined {
-  const { url = '', answer, rejected } = findPeerRow(evidence, member) ?? {};
+  const { url = '', response, rejected } = findPeerRow(evidence, member) ?? {};
   // A host that is up refuses the connection until its member starts.
-  const isSilent = answer?.kind === 'silent' || answer?.kind === 'no-route';
+  const isSilent = response?.kind === 'silent' || response?.kind === 'no-route';
   const caller = rejected?.isOtherSource === true ? rejected.source : undefined;
   if (!isSilent && caller === undefined) {
     return undefined;
@@ -450,7 +450,7 @@ export function judgeRequiredUnstartedVoters(evidence: ClusterEvidence): readonl
             `a quorum needs ${quorumSize(voters)}`,
           ],
           ...joinAdvice(
-            awaited.every((member) => isAnswering(evidence, member))
+            awaited.every((member) => isResponding(evidence, member))
               ? examineRunning(awaited)
               : describeFirstStart(awaited),
             suggestRecover('if that is not possible, continue alone: the recover command shows how'),

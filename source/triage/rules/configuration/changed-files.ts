@@ -22,8 +22,8 @@ import {
   findMemberOnHost,
   findServingOnHost,
 } from '../../evidence/host/own-member.js';
-import { findPeerRow } from '../../evidence/peers/answers.js';
 import { formatPeerTable } from '../../evidence/peers/describe-table.js';
+import { findPeerRow } from '../../evidence/peers/responses.js';
 import { type Finding, listSteps } from '../../result/finding.js';
 import { buildTitle } from '../../result/title.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';

@@ -11,8 +11,8 @@ import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evi
 import { memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
 import { findChangedFiles, findEdit, hasNewClientUrls } from '../../evidence/configuration/unloaded-files.js';
 import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
-import { findPeerRow } from '../../evidence/peers/answers.js';
 import { listBrokenPaths } from '../../evidence/peers/broken-paths.js';
+import { findPeerRow } from '../../evidence/peers/responses.js';
 import { isOfCertificate } from '../../evidence/start/cause.js';
 import { type Finding, listSteps } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
@@ -169,22 +169,22 @@ function judgeSchemes(evidence: ClusterEvidence): Obstacle | undefined {
 
 export const listPeersOfOtherScheme = (evidence: ClusterEvidence): readonly MemberEvidence[] =>
   evidence.members.filter((member) => {
-    const { answer, hasConnection } = findPeerRow(evidence, member) ?? {};
+    const { response, hasConnection } = findPeerRow(evidence, member) ?? {};
     const isBroken = listBrokenPaths(evidence).some((path) => path.member === member);
-    return answer?.kind === 'other-scheme' && hasConnection === true && !isBroken;
+    return response?.kind === 'other-scheme' && hasConnection === true && !isBroken;
   });
 
 /** Lists the peers with which etcd has a connection, although a handshake with this host's files fails for its CA. */
 export function listKeptPeers(evidence: ClusterEvidence) {
   const broken = listBrokenPaths(evidence).map(({ member }) => member);
   return evidence.members.flatMap((member) => {
-    const { answer, hasConnection } = findPeerRow(evidence, member) ?? {};
-    if (answer?.kind !== 'tls-fails' || hasConnection !== true || broken.includes(member)) {
+    const { response, hasConnection } = findPeerRow(evidence, member) ?? {};
+    if (response?.kind !== 'tls-fails' || hasConnection !== true || broken.includes(member)) {
       return [];
     }
-    const { by, reason } = answer.refusal;
+    const { by, reason } = response.refusal;
     return reason === 'authority' || (reason === 'unknown' && by === 'peer')
-      ? [{ member, by, detail: answer.detail }]
+      ? [{ member, by, detail: response.detail }]
       : [];
   });
 }

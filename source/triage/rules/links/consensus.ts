@@ -8,7 +8,7 @@ import { dataRule } from '../cluster/data.js';
 import { applyLagRule, raftLagRule } from '../cluster/lag.js';
 import { leaderRule } from '../cluster/leader.js';
 import { memberReadsRule } from '../cluster/member-reads.js';
-import { memberAnswersRule } from '../cluster/members.js';
+import { memberResponsesRule } from '../cluster/members.js';
 import { quorumRule } from '../cluster/quorum.js';
 import { proven, unchecked } from '../link.js';
 
@@ -20,7 +20,7 @@ export const consensusLink = {
     alarmsRule,
     dataRule,
     memberReadsRule,
-    memberAnswersRule,
+    memberResponsesRule,
     raftLagRule,
     applyLagRule,
   ],

@@ -2,7 +2,7 @@ import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evi
 import { findVoters, isRunning } from '../../evidence/cluster/responding-members.js';
 import { isListComplete } from '../../evidence/host/down-member.js';
 import { findHostEtcd, findMemberOnHost, hasSeveralLocal } from '../../evidence/host/own-member.js';
-import { listReachedMembers } from '../../evidence/peers/answers.js';
+import { listReachedMembers } from '../../evidence/peers/responses.js';
 import type { Proof } from '../../result/chain.js';
 import { nothingToCheck, proven, unchecked } from '../link.js';
 import { listConnections, peerConnectionsRule } from '../peers/peer-connections.js';

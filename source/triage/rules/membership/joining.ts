@@ -1,7 +1,7 @@
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { isUnstarted, memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findOwnLog } from '../../evidence/host/own-member.js';
-import { findPeerRow } from '../../evidence/peers/answers.js';
+import { findPeerRow } from '../../evidence/peers/responses.js';
 import { type Finding, isAbout } from '../../result/finding.js';
 import { buildTitle } from '../../result/title.js';
 

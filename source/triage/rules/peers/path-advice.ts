@@ -11,7 +11,6 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
 import { findHostEtcd, findMemberOnHost, isManagedCluster } from '../../evidence/host/own-member.js';
-import { findPeerTable } from '../../evidence/peers/answers.js';
 import {
   type BrokenPath,
   isLoopbackSetting,
@@ -19,6 +18,7 @@ import {
   type PathFault,
 } from '../../evidence/peers/broken-paths.js';
 import type { DialError, MemberAccess, OwnRow } from '../../evidence/peers/evidence.js';
+import { findPeerTable } from '../../evidence/peers/responses.js';
 import { joinAdvice } from '../advice.js';
 import { messageAdvice } from '../start/message-advice.js';
 import { adviseOpening, formatPorts } from '../steps/firewall-advice.js';

@@ -5,9 +5,9 @@ import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { formatFacts, listFacts } from '../../evidence/facts.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { describeRepeatedError, findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
-import { isAnswering } from '../../evidence/peers/answers.js';
 import { type BrokenPath, listBrokenPaths, listBrokenVoterPaths } from '../../evidence/peers/broken-paths.js';
 import { formatPeerTable } from '../../evidence/peers/describe-table.js';
+import { isResponding } from '../../evidence/peers/responses.js';
 import type { CauseId } from '../../evidence/start/cause-ids.js';
 import { type Finding, type FindingCode, isAbout } from '../../result/finding.js';
 import { repairPathFirst } from '../start/down-member.js';
@@ -41,7 +41,7 @@ export function explainByPaths<T extends Finding>(
   return findings.map((finding) => {
     const isAbsence = [aboutQuorum, aboutLeader, aboutMembers].some((codes) => codes.includes(finding.code));
     if (!(isAbsence ? isOfPath(finding, evidence) : isCausedByPath(finding, evidence))) {
-      return isAbsence ? addAnswers(finding, evidence) : finding;
+      return isAbsence ? addResponses(finding, evidence) : finding;
     }
     const keepsSteps = !isAbsence || aboutQuorum.includes(finding.code);
     return {
@@ -105,13 +105,13 @@ function isCausedByPath({ code, cause: id }: Finding, evidence: ClusterEvidence)
 }
 
 /** If the members run and no cause was found, the table and the log are the best lead. */
-function addAnswers<T extends Finding>(finding: T, evidence: ClusterEvidence): T {
+function addResponses<T extends Finding>(finding: T, evidence: ClusterEvidence): T {
   const own = findMemberOnHost(evidence);
   const isConcerned = (member: MemberEvidence): boolean =>
     aboutMembers.includes(finding.code)
       ? isAbout(finding, memberLabel(member)) && (member === own || !member.status.known)
       : member !== own;
-  const runs = evidence.members.some((member) => isConcerned(member) && isAnswering(evidence, member));
+  const runs = evidence.members.some((member) => isConcerned(member) && isResponding(evidence, member));
   if (finding.code === 'member-unreachable' || !runs) {
     return finding;
   }

@@ -9,9 +9,9 @@ import { listPathsOfOldAuthority } from '../../evidence/configuration/unloaded-f
 import { type Facts, listFacts, quoteOwnLog } from '../../evidence/facts.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { describeRepeatedError, findMemberOnHost } from '../../evidence/host/own-member.js';
-import { findPeerRow, findPeerTable, isReached } from '../../evidence/peers/answers.js';
 import { type BrokenPath, listBrokenPaths, type PathFault } from '../../evidence/peers/broken-paths.js';
-import { describeAnswer, formatPeerTable } from '../../evidence/peers/describe-table.js';
+import { describeResponse, formatPeerTable } from '../../evidence/peers/describe-table.js';
+import { findPeerRow, findPeerTable, isReached } from '../../evidence/peers/responses.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { listKeptPeers, listPeersOfOtherScheme } from '../configuration/restart-obstacles.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
@@ -105,13 +105,13 @@ function identifyFault({ fault }: BrokenPath): string {
 
 /** The facts that have no room in the table. */
 function listDetails(evidence: ClusterEvidence, { member, fault }: BrokenPath): Facts {
-  const { answer, rejected, dialError, sign } = findPeerRow(evidence, member) ?? {};
+  const { response, rejected, dialError, sign } = findPeerRow(evidence, member) ?? {};
   const isOfDial = fault.step === 'certificate' && fault.refusal === dialError?.refusal;
   const logged = (isOfDial ? dialError : rejected)?.line;
   switch (fault.step) {
     case 'certificate':
-      return answer?.kind === 'tls-fails'
-        ? `${memberLabel(member)}: ${answer.detail}`
+      return response?.kind === 'tls-fails'
+        ? `${memberLabel(member)}: ${response.detail}`
         : quoteOwnLog(logged ?? '');
     case 'source':
       return quoteOwnLog(logged ?? '');
@@ -139,7 +139,7 @@ function listDetails(evidence: ClusterEvidence, { member, fault }: BrokenPath): 
   }
 }
 
-/** An answer that is no fault of a path is printed as it came. */
+/** A response that is no fault of a path is printed as it came. */
 function summarizePaths(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const rows = evidence.members.flatMap((member) => {
     const row = isListedAsNew(member) ? undefined : findPeerRow(evidence, member);
@@ -156,17 +156,17 @@ function summarizePaths(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   if (listKeptPeers(evidence).length + listPeersOfOtherScheme(evidence).length === unproven.length) {
     return [];
   }
-  const answers = unproven.map(({ member, row }) =>
-    [unproven.length > 1 ? memberLabel(member) : [], describeAnswer(row.answer)].flat().join(': '),
+  const responses = unproven.map(({ member, row }) =>
+    [unproven.length > 1 ? memberLabel(member) : [], describeResponse(row.response)].flat().join(': '),
   );
   if (!unproven.every(({ row }) => row.hasConnection)) {
-    return [reportUnknown(`the path to ${names}`, answers)];
+    return [reportUnknown(`the path to ${names}`, responses)];
   }
   return [
     {
       ...reportOk(`etcd is connected to ${names}, but a new connection fails`),
       why: 'if the same happens to etcd, it cannot reconnect after its next restart',
-      evidence: answers,
+      evidence: responses,
     },
   ];
 }

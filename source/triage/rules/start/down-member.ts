@@ -47,8 +47,8 @@ import {
   listOwnPeerUrls,
 } from '../../evidence/host/own-member.js';
 import { nameLocal, nameLocals, nameOwn } from '../../evidence/host/shared-host.js';
-import { isAnswering } from '../../evidence/peers/answers.js';
 import { listBrokenVoterPaths } from '../../evidence/peers/broken-paths.js';
+import { isResponding } from '../../evidence/peers/responses.js';
 import { isPending } from '../../evidence/start/cause.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
 import { hasTriedToStart } from '../../evidence/start/member-past.js';
@@ -85,7 +85,8 @@ export function judgeDownMember(
 ): Verdict<HostMemberCode> {
   const [code, state, link] = states[down.data];
   const isVoter = down.member?.isLearner === false;
-  const isWaiting = code === 'member-down' && down.member !== undefined && isAnswering(evidence, down.member);
+  const isWaiting =
+    code === 'member-down' && down.member !== undefined && isResponding(evidence, down.member);
   const needsRejoin = hasQuorum && down.data !== 'intact' && down.data !== 'unreadable';
   return {
     severity: 'warning',

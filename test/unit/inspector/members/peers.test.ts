@@ -11,10 +11,10 @@ import {
   probedAtMs,
   withMetrics,
 } from '../../../support/triage/cluster-evidence.js';
-import { answering, rowOf } from '../../../support/triage/peer-table.js';
+import { memberResponse, rowOf } from '../../../support/triage/peer-table.js';
 
 function draw(third: PeerRow, columns: number) {
-  const peers = { rows: [rowOf(2, answering, { isCalling: true }), third] };
+  const peers = { rows: [rowOf(2, memberResponse, { isCalling: true }), third] };
   const hostChecks = { services: observed({ running: [], causes: [] }), peers };
   const evidence = clusterOf(
     [1, 2, 3].map((ordinal) => withMetrics(ordinal)),

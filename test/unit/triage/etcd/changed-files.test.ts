@@ -2,21 +2,21 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { changeLocal, findLocal } from '../../../../source/triage/evidence/host/own-member.js';
-import type { PeerAnswer, PeerRow } from '../../../../source/triage/evidence/peers/evidence.js';
+import type { PeerResponse, PeerRow } from '../../../../source/triage/evidence/peers/evidence.js';
 import { isProblem } from '../../../../source/triage/result/severity.js';
 import { observed, probedAtMs } from '../../../support/triage/cluster-evidence.js';
 import { diagnoseEvidence, printLines } from '../../../support/triage/diagnosis.js';
 import { withChangedFiles } from '../../../support/triage/example-clusters.js';
-import { answering, rowOf } from '../../../support/triage/peer-table.js';
+import { memberResponse, rowOf } from '../../../support/triage/peer-table.js';
 import { stepsText } from '../../../support/triage/steps-text.js';
 
 const file = { path: '/etc/etcd/peer-ca.crt', changedAtMs: probedAtMs - 60_000 };
 const withPeerCa = withChangedFiles({ authorities: { server: undefined, peer: file } });
 const unchanged = withChangedFiles({ authorities: { server: undefined, peer: undefined } });
 
-function addRow(evidence: ClusterEvidence, answer: PeerAnswer, more: Partial<PeerRow>): ClusterEvidence {
+function addRow(evidence: ClusterEvidence, response: PeerResponse, more: Partial<PeerRow>): ClusterEvidence {
   const services = observed({ running: [], causes: [] });
-  const peers = { rows: [rowOf(2, answer, more), rowOf(3)] };
+  const peers = { rows: [rowOf(2, response, more), rowOf(3)] };
   return changeLocal(evidence, { checks: { services, ...findLocal(evidence)?.checks, peers } });
 }
 
@@ -24,7 +24,7 @@ const listProblems = (evidence: ClusterEvidence): readonly string[] =>
   diagnoseEvidence(evidence).findings.flatMap(({ severity, code }) => (isProblem(severity) ? code : []));
 
 const refusalBy = (by: 'this-host' | 'peer') => ({ by, reason: 'authority' }) as const;
-const failedHandshake = (by: 'this-host' | 'peer'): PeerAnswer => ({
+const failedHandshake = (by: 'this-host' | 'peer'): PeerResponse => ({
   kind: 'tls-fails',
   refusal: refusalBy(by),
   detail: 'unknown CA',
@@ -41,8 +41,8 @@ test('a CA file that is newer than the process is a remark with the file, the re
 });
 
 test('the newer CA file is the cause only if etcd refuses a peer that the file accepts', () => {
-  assert.deepEqual(listProblems(addRow(withPeerCa, answering, failedCalls)), ['ca-file-not-loaded']);
-  assert.deepEqual(listProblems(addRow(unchanged, answering, failedCalls)), ['peer-dial-fails']);
+  assert.deepEqual(listProblems(addRow(withPeerCa, memberResponse, failedCalls)), ['ca-file-not-loaded']);
+  assert.deepEqual(listProblems(addRow(unchanged, memberResponse, failedCalls)), ['peer-dial-fails']);
   assert.deepEqual(listProblems(addRow(withPeerCa, failedHandshake('this-host'), failedCalls)), [
     'peer-certificate-refused',
   ]);

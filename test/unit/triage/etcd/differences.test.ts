@@ -18,7 +18,7 @@ import {
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
 import { flatten, withLocal } from '../../../support/triage/local.js';
-import { answering, rowOf } from '../../../support/triage/peer-table.js';
+import { memberResponse, rowOf } from '../../../support/triage/peer-table.js';
 import { downWithQuorum, withStartCause } from '../../../support/triage/start-causes.js';
 
 const gibibyte = 1024 ** 3;
@@ -146,7 +146,7 @@ test('members that crash on the entry of a newer member are not sent to a new cl
   };
   const withPeers = (evidence: ClusterEvidence, cluster: string) => {
     const rows = [
-      rowOf(2, answering, { versions: { server: '3.6.4', cluster } }),
+      rowOf(2, memberResponse, { versions: { server: '3.6.4', cluster } }),
       rowOf(3, { kind: 'refused' }),
     ];
     const { start } = flatten(evidence);

@@ -9,7 +9,7 @@ import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import { findLocal } from '../../../../source/triage/evidence/host/own-member.js';
 import type {
   OwnCalls,
-  PeerAnswer,
+  PeerResponse,
   PeerRow,
   PeerTable,
 } from '../../../../source/triage/evidence/peers/evidence.js';
@@ -38,7 +38,7 @@ import {
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
 import { withLocal } from '../../../support/triage/local.js';
-import { answering, blockedRow, rowOf } from '../../../support/triage/peer-table.js';
+import { blockedRow, memberResponse, rowOf } from '../../../support/triage/peer-table.js';
 import {
   aloneAndDown,
   downWithQuorum,
@@ -164,10 +164,10 @@ test('the plan of a join says what was not tested', async () => {
 });
 
 test('a learner is to be promoted only if its address may be right', () => {
-  const stepsWith = (answer: PeerAnswer, more: Partial<PeerRow> = {}) => {
+  const stepsWith = (response: PeerResponse, more: Partial<PeerRow> = {}) => {
     const hostChecks = {
       services: observed({ running: [], causes: [] }),
-      peers: { rows: [rowOf(learnerOf(2), answer, more)] },
+      peers: { rows: [rowOf(learnerOf(2), response, more)] },
     };
     const evidence = clusterOf([memberOf(1), learnerOf(2)], { host: hostOf(), hostChecks });
     return find(evidence, 'member-never-started')?.steps ?? '';
@@ -231,7 +231,7 @@ test('a proxy between the peers is named with its place, and all members are exe
   };
   const paths = {
     rows: [2, 3].map((each) =>
-      rowOf(each, answering, { dialError: { line: 'proxyconnect tcp: refused', proxy } }),
+      rowOf(each, memberResponse, { dialError: { line: 'proxyconnect tcp: refused', proxy } }),
     ),
   };
   const finding = find(withPaths(downWithQuorum, paths), 'peer-dial-fails');

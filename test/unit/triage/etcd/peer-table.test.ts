@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
-import type { PeerAnswer, PeerRow, PeerTable } from '../../../../source/triage/evidence/peers/evidence.js';
+import type { PeerResponse, PeerRow, PeerTable } from '../../../../source/triage/evidence/peers/evidence.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
 import { isProblem } from '../../../../source/triage/result/severity.js';
 import { joinJudgements } from '../../../../source/triage/rules/join-judgements.js';
@@ -19,7 +19,7 @@ import {
   withMetrics,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
-import { answering, blockedRow, rowOf } from '../../../support/triage/peer-table.js';
+import { blockedRow, memberResponse, rowOf } from '../../../support/triage/peer-table.js';
 import { test } from '../../../support/untimed-test.js';
 
 const working = [1, 2, 3].map((ordinal) => withMetrics(ordinal));
@@ -48,21 +48,21 @@ function triage(
   };
 }
 
-const untrusted: PeerAnswer = {
+const untrusted: PeerResponse = {
   kind: 'tls-fails',
   refusal: { by: 'this-host', reason: 'authority' },
   detail: '',
 };
-const otherCluster: PeerAnswer = { kind: 'other-cluster', clusterId: 7n, members: [] };
-const ofRunning: readonly PeerAnswer[] = [
-  answering,
+const otherCluster: PeerResponse = { kind: 'other-cluster', clusterId: 7n, members: [] };
+const ofRunning: readonly PeerResponse[] = [
+  memberResponse,
   otherCluster,
   untrusted,
   { kind: 'hangs-up' },
   { kind: 'other-scheme', served: 'http' },
   { kind: 'untested' },
 ];
-const ofLost: readonly PeerAnswer[] = [
+const ofLost: readonly PeerResponse[] = [
   { kind: 'refused' },
   { kind: 'silent' },
   { kind: 'unknown-name', isFinal: true },
@@ -71,12 +71,12 @@ const ofLost: readonly PeerAnswer[] = [
 ];
 
 test('a member whose peer port answers is never called silent, started or replaced', () => {
-  for (const answer of ofRunning) {
+  for (const response of ofRunning) {
     for (const third of [silentMember(3), { ...silentMember(3), isLearner: true }, unstartedMember(3)]) {
       const states = [
-        triage({ rows: [rowOf(2), rowOf(third, answer)] }, [memberOf(1), memberOf(2), third]),
+        triage({ rows: [rowOf(2), rowOf(third, response)] }, [memberOf(1), memberOf(2), third]),
         triage(
-          { rows: [rowOf(2, answer), rowOf(third, answer)] },
+          { rows: [rowOf(2, response), rowOf(third, response)] },
           [leaderless, silentMember(2), third],
           noQuorum,
         ),
@@ -86,7 +86,7 @@ test('a member whose peer port answers is never called silent, started or replac
         assert.doesNotMatch(
           text,
           /not respond|\bstart (?:m\d|the member|etcd)|member replace/iu,
-          answer.kind,
+          response.kind,
         );
       }
     }
@@ -151,7 +151,7 @@ test('a live connection of etcd overrules the probe of its direction, and only o
   for (const row of [blockedRow(3), rowOf(3, untrusted), rowOf(3, { kind: 'hangs-up' })]) {
     const judge = (more: Partial<PeerRow>) => triage({ rows: [rowOf(2), { ...row, ...more }] });
     const kept = judge({ hasConnection: true });
-    if (row.answer === untrusted) {
+    if (row.response === untrusted) {
       // No firewall or NAT can make etcd's next handshake differ from the probe.
       assert.deepEqual(kept.codes, ['restart-would-fail']);
     } else {
@@ -171,14 +171,14 @@ test('without the sockets, a name that only etcd’s container resolves raises n
 });
 
 test('a peer that does not call is a fault, unless this member is frozen or is not in its list', () => {
-  const judge = (ofOwn: PeerAnswer, ofPeer: PeerAnswer) =>
+  const judge = (ofOwn: PeerResponse, ofPeer: PeerResponse) =>
     triage({
-      own: { url: 'https://m1:2380', answer: ofOwn },
+      own: { url: 'https://m1:2380', response: ofOwn },
       rows: [rowOf(2), rowOf(3, ofPeer, { isCalling: false })],
     });
-  assert.match(judge(answering, answering).headline?.title ?? '', /^m3 cannot connect to m1/u);
-  assert.deepEqual(judge({ kind: 'stalls', losesLargePackets: false }, answering).codes, []);
-  assert.deepEqual(judge(answering, { kind: 'member', members: [memberOf(3)] }).codes, []);
+  assert.match(judge(memberResponse, memberResponse).headline?.title ?? '', /^m3 cannot connect to m1/u);
+  assert.deepEqual(judge({ kind: 'stalls', losesLargePackets: false }, memberResponse).codes, []);
+  assert.deepEqual(judge(memberResponse, { kind: 'member', members: [memberOf(3)] }).codes, []);
 });
 
 test('rejected calls from another source address name that address', () => {
@@ -225,12 +225,12 @@ test('a loopback URL that only this host’s settings have is corrected there, a
 });
 
 test('after an update of the member list to another scheme, no host is healthy although the connections last', () => {
-  const otherScheme: PeerAnswer = { kind: 'other-scheme', served: 'http' };
+  const otherScheme: PeerResponse = { kind: 'other-scheme', served: 'http' };
   const kept = { hasConnection: true, isCalling: true };
-  const ofPeer = triage({ rows: [rowOf(2, otherScheme, kept), rowOf(3, answering, kept)] });
+  const ofPeer = triage({ rows: [rowOf(2, otherScheme, kept), rowOf(3, memberResponse, kept)] });
   assert.deepEqual(ofPeer.codes, ['restart-would-fail']);
   assert.match(ofPeer.steps, /first restart m2.*holds now without m2/u);
-  const own = { url: memberOf(1).peerUrls[0] ?? '', isCalled: true, answer: otherScheme };
-  const rows = [2, 3].map((ordinal) => rowOf(ordinal, answering, kept));
+  const own = { url: memberOf(1).peerUrls[0] ?? '', isCalled: true, response: otherScheme };
+  const rows = [2, 3].map((ordinal) => rowOf(ordinal, memberResponse, kept));
   assert.deepEqual(triage({ own, rows }).codes, ['peer-urls-outdated']);
 });

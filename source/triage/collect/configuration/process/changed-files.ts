@@ -172,7 +172,7 @@ async function findClientRefusal(
   if (certificate === undefined || !isSignedBy(parseChain(listBlocks(certificate)), trusted)) {
     return undefined;
   }
-  const answer = await askPeer(endpoint, {
+  const response = await askPeer(endpoint, {
     tls: { ca: undefined, cert: certificate, key, rejectUnauthorized: false },
     timeoutMs: 1_500,
     clusterId: undefined,
@@ -180,9 +180,9 @@ async function findClientRefusal(
     allowedNames: { commonNames: [], hosts: [] },
   });
   // Before Go 1.21, the alert for an unknown CA is "bad certificate".
-  return answer.kind === 'tls-fails' &&
-    answer.refusal.by === 'peer' &&
-    ['authority', 'unknown'].includes(answer.refusal.reason)
-    ? `${safeText(endpoint)} answers the client certificate with ${answer.detail}`
+  return response.kind === 'tls-fails' &&
+    response.refusal.by === 'peer' &&
+    ['authority', 'unknown'].includes(response.refusal.reason)
+    ? `${safeText(endpoint)} answers the client certificate with ${response.detail}`
     : undefined;
 }

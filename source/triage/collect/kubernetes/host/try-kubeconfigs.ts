@@ -193,9 +193,9 @@ function explainReply(
   if (status === 401 || (status === 403 && body.includes('system:anonymous'))) {
     return { outcome: 'unauthenticated', detail: `HTTP ${status}` };
   }
-  const isAnswered = status === 200 || status === 404;
+  const hasResponded = status === 200 || status === 404;
   return {
-    outcome: status === 403 ? 'forbidden' : isAnswered ? 'works' : 'not-tried',
+    outcome: status === 403 ? 'forbidden' : hasResponded ? 'works' : 'not-tried',
     detail: `HTTP ${status}`,
     // A server that is no API server sends 404 too.
     ...(status === 404 && /"kind":\s*"Status"/u.test(body) && { isNotFound: true }),

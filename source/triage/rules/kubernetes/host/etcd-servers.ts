@@ -36,8 +36,8 @@ export function compareEtcdServers({
   }
   const own = findHostEtcd(etcd);
   const advertised = etcd.members.flatMap(({ clientUrls }) => clientUrls);
-  const answered = etcd.members.flatMap(({ endpoint, status }) => (status.known && endpoint) || []);
-  const served = [...advertised, ...answered, ...(own?.clientUrls ?? []), ...listListenedUrls(own)];
+  const responded = etcd.members.flatMap(({ endpoint, status }) => (status.known && endpoint) || []);
+  const served = [...advertised, ...responded, ...(own?.clientUrls ?? []), ...listListenedUrls(own)];
   const ports = listPorts(served);
   const isNamed = (url: string): boolean => !/^[\d.]+$|:/u.test(parseEndpointUrl(url)?.host ?? '');
   const hasClientPort = (url: string): boolean => listPorts([url]).every((port) => ports.includes(port));

@@ -1,5 +1,5 @@
 import type { MemberEvidence } from '../../../../../source/triage/evidence/cluster/evidence.js';
-import type { PeerAnswer } from '../../../../../source/triage/evidence/peers/evidence.js';
+import type { PeerResponse } from '../../../../../source/triage/evidence/peers/evidence.js';
 import type { ReadHost } from '../../../../../source/triage/probe.js';
 import {
   clusterOf,
@@ -16,9 +16,12 @@ const update = (url: string) => ({ kind: 'update-member', member: planMember(2),
 const [refused, plain] = [{ kind: 'refused' }, { kind: 'other-scheme', served: 'http' }] as const;
 
 /** Updates m2. `answers` has the peer ports that do not answer as a member, by the number of their member. */
-function check(members: readonly MemberEvidence[], answers: Readonly<Record<number, PeerAnswer>>) {
+function check(members: readonly MemberEvidence[], responses: Readonly<Record<number, PeerResponse>>) {
   const askPeerUrls = async ([url]: readonly string[]) => [
-    answers[members.findIndex(({ peerUrls }) => peerUrls[0] === url) + 1] ?? { kind: 'member', members: [] },
+    responses[members.findIndex(({ peerUrls }) => peerUrls[0] === url) + 1] ?? {
+      kind: 'member',
+      members: [],
+    },
   ];
   const readHost = (async () => ({ askPeerUrls })) as unknown as ReadHost;
   return checkAsStep(update('https://192.0.2.2:2380'), { evidence: clusterOf(members), readHost });

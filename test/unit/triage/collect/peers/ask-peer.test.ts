@@ -5,7 +5,7 @@ import { createServer as createSecureServer, type ServerOptions } from 'node:htt
 import { type AddressInfo, createServer as createTcpServer, type Server } from 'node:net';
 import { after, type TestContext } from 'node:test';
 import { collectGaps } from '../../../../../source/host/probe-budget.js';
-import { askPeer, type PeerQuestion } from '../../../../../source/triage/collect/peers/ask-peer.js';
+import { askPeer, type PeerRequest } from '../../../../../source/triage/collect/peers/ask-peer.js';
 import { readRefusal } from '../../../../../source/triage/collect/peers/certificate-refusal.js';
 import { createAuthority, loopbackHosts } from '../../../../support/etcd/certificates.js';
 import { test } from '../../../../support/untimed-test.js';
@@ -17,7 +17,7 @@ const issue = async (from = authority, hosts = loopbackHosts) => {
   return { cert: Buffer.from(certificate), key: Buffer.from(key) };
 };
 const tls = { ...(await issue()), ca: Buffer.from(authority.certificate) };
-const question: PeerQuestion = {
+const request: PeerRequest = {
   tls,
   canHandshake: true,
   clusterId: 255n,
@@ -29,18 +29,18 @@ const listMembers: RequestListener = (_, response) => response.setHeader('X-Etcd
 const secure = (options: ServerOptions = {}, listener = listMembers) =>
   createSecureServer({ ...tls, ...options }, listener);
 
-async function ask(t: TestContext, scheme: string, server: Server, change: Partial<PeerQuestion> = {}) {
+async function ask(t: TestContext, scheme: string, server: Server, change: Partial<PeerRequest> = {}) {
   t.after(() => server.close());
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return askPeer(`${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}`, {
-    ...question,
+    ...request,
     ...change,
   });
 }
 
 test('each answer of a peer port has its own case', async (t) => {
   const notFound: RequestListener = (_, response) => response.writeHead(404).end();
-  const answers = [
+  const responses = [
     await ask(t, 'https', secure()),
     await ask(t, 'https', secure(), { clusterId: 1n }),
     await ask(t, 'https', createServer(listMembers)),
@@ -71,7 +71,7 @@ test('each answer of a peer port has its own case', async (t) => {
     ),
   ];
   assert.deepEqual(
-    answers.map(({ kind }) => kind),
+    responses.map(({ kind }) => kind),
     [
       'member',
       'other-cluster',
@@ -88,7 +88,7 @@ test('each answer of a peer port has its own case', async (t) => {
 test('a failed handshake says which side refuses, and why', async (t) => {
   const allow = (commonNames: string[], hosts: string[] = []) => ({ allowedNames: { commonNames, hosts } });
   const withoutPair = { tls: { ...tls, cert: undefined, key: undefined } };
-  const answers = [
+  const responses = [
     await ask(t, 'https', secure(await issue(other))),
     await ask(t, 'https', secure(await issue(authority, ['m2']))),
     await ask(t, 'https', secure(), allow(['m1'])),
@@ -99,7 +99,7 @@ test('a failed handshake says which side refuses, and why', async (t) => {
     await ask(t, 'https', secure(await issue(other)), { canHandshake: false }),
   ];
   assert.deepEqual(
-    answers.map((each) =>
+    responses.map((each) =>
       each.kind === 'tls-fails' ? `${each.refusal.by} ${each.refusal.reason}` : each.kind,
     ),
     [

@@ -7,7 +7,7 @@ import type { Member } from '../../../../../source/triage/collect/configuration/
 import { probeOutboundPath } from '../../../../../source/triage/collect/peers/outbound-path.js';
 import { findRejectedCalls, readLastRun } from '../../../../../source/triage/collect/peers/peer-log.js';
 import { findPeerProxy } from '../../../../../source/triage/collect/peers/proxy-variables.js';
-import type { PeerAnswer } from '../../../../../source/triage/evidence/peers/evidence.js';
+import type { PeerResponse } from '../../../../../source/triage/evidence/peers/evidence.js';
 import { createAuthority } from '../../../../support/etcd/certificates.js';
 import { createHostTree, kubeadmManifest } from '../../../../support/hosts/host-tree.js';
 import { staticPod } from '../../../../support/repair/diagnoses.js';
@@ -24,7 +24,7 @@ async function listen(t: TestContext): Promise<string> {
 test('closed connections prove a rejection only if the certificate lacks the address of the calls', async (t) => {
   const [url, authority] = [await listen(t), await createAuthority()];
   t.after(() => authority.remove());
-  const closed = { url, answer: { kind: 'hangs-up' } as PeerAnswer };
+  const closed = { url, response: { kind: 'hangs-up' } as PeerResponse };
   const probe = async (hosts: readonly string[], calls = [closed], settings = new Map<string, string>()) => {
     const cert = Buffer.from((await authority.issue({ commonName: 'm1', hosts })).certificate);
     const options = { tls: { ca: undefined, cert, key: undefined }, timeoutMs: 1_000 };
@@ -35,14 +35,14 @@ test('closed connections prove a rejection only if the certificate lacks the add
   assert.deepEqual(await probe(['m1']), { ...calls, isRejected: true });
   const unproven = [
     await probe(['127.0.0.1']),
-    await probe(['m1'], [closed, { url, answer: { kind: 'stalls', losesLargePackets: false } }]),
+    await probe(['m1'], [closed, { url, response: { kind: 'stalls', losesLargePackets: false } }]),
     await probe(['m1'], [closed], new Map([['peer-client-cert-file', '/client.crt']])),
     await probe(['m1'], [closed], new Map([['feature-gates', 'SetMemberLocalAddr=true']])),
   ];
   for (const each of unproven) {
     assert.deepEqual(each, { ...calls, isRejected: false });
   }
-  assert.equal(await probe(['m1'], [{ url, answer: { kind: 'refused' } }]), undefined);
+  assert.equal(await probe(['m1'], [{ url, response: { kind: 'refused' } }]), undefined);
 });
 
 test('the log shows from where a member calls whose certificate is for another address', async (t) => {
