@@ -11,6 +11,8 @@ import type { SupervisedMember, Supervisor } from './supervisors/supervisor.js';
 export interface Renewal {
   /** Follows "it has expired:". */
   readonly text: Text;
+  /** The same for several certificates, if it differs. */
+  readonly pluralText?: Text;
   /** A line for a shell. Undefined if the installation is not known. */
   readonly command?: string;
 }

@@ -7,7 +7,7 @@ import { renewByHand } from './service.js';
 export const defineContainer = (container: ContainerHandle): Distribution => ({
   supervise: (member) => superviseContainer(container, member),
   isManaged: false,
-  renewal: { text: renewByHand },
+  renewal: renewByHand,
   quota: message`${setting('quota-backend-bytes')} of its container`,
   flagsHint: 'A container keeps its flags and variables, so create it again with the same volumes',
   isContainer: true,

@@ -6,6 +6,7 @@ import { markRestart, message } from '../../../messages/message.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import type { ControlPlane, Distribution } from '../distribution.js';
 import { describeExternalJoin, describeMasterJoin } from '../procedures/kubeadm.js';
+import { wordRenewal } from '../renewal.js';
 import { defineStaticPod, usualEtcdManifest, usualKubeconfigs } from './static-pod.js';
 
 export const defineKubeadm = (manifest = usualEtcdManifest, isExternal = false): Distribution => ({
@@ -16,7 +17,10 @@ export const defineKubeadm = (manifest = usualEtcdManifest, isExternal = false):
   clientReach: 'everywhere',
   canMove: true,
   renewal: {
-    text: message`renew it and restart the control plane. If ~/.kube/config is a copy of admin.conf, copy it again afterwards${markRestart()}`,
+    ...wordRenewal(
+      (it) =>
+        message`renew ${it} and restart the control plane. If ~/.kube/config is a copy of admin.conf, copy it again afterwards${markRestart()}`,
+    ),
     // Linux cuts the name of a process to 15 characters.
     command:
       "kubeadm certs renew all && pkill --ns 1 --nslist net -x 'etcd|kube-apiserver|kube-controller|kube-scheduler'",

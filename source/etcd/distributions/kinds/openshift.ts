@@ -2,6 +2,7 @@ import { message } from '../../../messages/message.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import type { Distribution } from '../distribution.js';
 import { describeOpenShiftJoin, describeOpenShiftRecovery } from '../procedures/openshift.js';
+import { wordRenewal } from '../renewal.js';
 import { observePod } from '../supervisors/static-pod.js';
 import { noSteps } from '../supervisors/supervisor.js';
 
@@ -13,7 +14,7 @@ export const openShiftDistribution: Distribution = {
   supervise: () => ({ ...noSteps, ...observePod('openshift-etcd', 'crictl', kubelet) }),
   isManaged: true,
   renewal: {
-    text: 'OpenShift renews it by itself; see why it did not',
+    ...wordRenewal((it) => `OpenShift renews ${it} by itself; see why it did not`),
     command: 'oc get clusteroperator etcd',
   },
   quota: message`backendQuotaGiB, where oc is logged in to this cluster: ${hostCommand('oc', 'edit', 'etcd', 'cluster')}`,
@@ -29,7 +30,7 @@ export const openShiftDistribution: Distribution = {
     listCertificateDirectories: async (host) =>
       (await host.list(secrets)).map((name) => `${secrets}/${name}`),
     renewal: {
-      text: 'OpenShift renews it automatically; find out why the renewal failed',
+      ...wordRenewal((it) => `OpenShift renews ${it} automatically; find out why the renewal failed`),
       command: 'oc get clusteroperator kube-apiserver kube-controller-manager kube-scheduler',
     },
     findExpectedManifest: async (host, program) =>

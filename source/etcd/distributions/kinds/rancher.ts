@@ -8,6 +8,7 @@ import {
   type RancherInstallation,
 } from '../procedures/rancher.js';
 import { toWord } from '../procedures/script.js';
+import { wordRenewal } from '../renewal.js';
 import { observePod } from '../supervisors/static-pod.js';
 import { observeUnit, superviseProgram } from '../supervisors/unit.js';
 
@@ -22,7 +23,7 @@ function defineRancher(installation: RancherInstallation) {
     uploader: kind,
     quota: `etcd-arg: quota-backend-bytes=BYTES in ${server?.configFile ?? `/etc/rancher/${kind}/config.yaml`}`,
     renewal: {
-      text: message`renew it and restart the control plane${markRestart()}`,
+      ...wordRenewal((it) => message`renew ${it} and restart the control plane${markRestart()}`),
       command: formatRancherRenewal(installation),
     },
     dataPlaces: [`${data}/server/db/etcd`],

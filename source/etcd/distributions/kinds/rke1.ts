@@ -1,5 +1,6 @@
 import type { Distribution } from '../distribution.js';
 import { describeRke1Join, describeRke1Recovery } from '../procedures/rke1.js';
+import { wordRenewal } from '../renewal.js';
 import { superviseContainer } from '../supervisors/container.js';
 
 export const rke1Distribution: Distribution = {
@@ -11,7 +12,7 @@ export const rke1Distribution: Distribution = {
       canStop: false,
     }),
   isManaged: true,
-  renewal: { text: 'renew it where cluster.yml is', command: 'rke cert rotate' },
+  renewal: { ...wordRenewal((it) => `renew ${it} where cluster.yml is`), command: 'rke cert rotate' },
   quota: 'quota-backend-bytes in services.etcd.extra_args of cluster.yml',
   describeJoin: describeRke1Join,
   describeRecovery: describeRke1Recovery,

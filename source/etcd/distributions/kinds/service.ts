@@ -2,10 +2,13 @@ import { markRestart, message, setting } from '../../../messages/message.js';
 import { renderPlain } from '../../../messages/render.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import type { Distribution } from '../distribution.js';
+import { wordRenewal } from '../renewal.js';
 import { observeUnit, superviseUnit } from '../supervisors/unit.js';
 import { remoteSupervisor, superviseUnknown } from '../supervisors/unknown.js';
 
-export const renewByHand = message`renew it with the tool that created it, then restart etcd${markRestart()}`;
+export const renewByHand = wordRenewal(
+  (it) => message`renew ${it} with the tool that created ${it}, then restart etcd${markRestart()}`,
+);
 
 export function defineService(unit: string | undefined): Distribution {
   const plain = {
@@ -15,12 +18,12 @@ export function defineService(unit: string | undefined): Distribution {
     quota: message`${setting('quota-backend-bytes')}`,
   };
   if (unit === undefined) {
-    return { ...plain, supervise: superviseUnknown, renewal: { text: renewByHand } };
+    return { ...plain, supervise: superviseUnknown, renewal: renewByHand };
   }
   return {
     ...plain,
     supervise: (member) => superviseUnit(unit, member),
-    renewal: { text: renewByHand, command: renderPlain(observeUnit(unit, {}).commands.restart) },
+    renewal: { ...renewByHand, command: renderPlain(observeUnit(unit, {}).commands.restart) },
     quota: message`${setting('quota-backend-bytes')} of ${unit}.service`,
     canMove: true,
   };
@@ -29,8 +32,9 @@ export function defineService(unit: string | undefined): Distribution {
 export const remoteDistribution: Distribution = {
   supervise: () => remoteSupervisor,
   isManaged: false,
-  renewal: {
-    text: message`renew it with the tool that created it (${hostCommand('kubeadm', 'certs', 'renew', 'all')} on a kubeadm master), then restart etcd${markRestart()}`,
-  },
+  renewal: wordRenewal(
+    (it) =>
+      message`renew ${it} with the tool that created ${it} (${hostCommand('kubeadm', 'certs', 'renew', 'all')} on a kubeadm master), then restart etcd${markRestart()}`,
+  ),
   quota: message`${setting('quota-backend-bytes')}`,
 };

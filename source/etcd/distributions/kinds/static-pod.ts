@@ -3,6 +3,7 @@ import { kubeconfigPath } from '../../../host/credentials/kubeadm.js';
 import { manifestDirectory } from '../../../host/manifests/directory.js';
 import { message, setting } from '../../../messages/message.js';
 import type { ControlPlane, Distribution } from '../distribution.js';
+import { wordRenewal } from '../renewal.js';
 import { endAnyEtcd, superviseStaticPod } from '../supervisors/static-pod.js';
 import { renewByHand } from './service.js';
 
@@ -12,7 +13,7 @@ export const usualKubeconfigs = ['scheduler', 'admin', 'super-admin'].map(kubeco
 export const defineStaticPod = (manifest = usualEtcdManifest): Distribution => ({
   supervise: (member) => superviseStaticPod(manifest, member),
   isManaged: false,
-  renewal: { text: renewByHand, command: endAnyEtcd },
+  renewal: { ...renewByHand, command: endAnyEtcd },
   quota: message`${setting('quota-backend-bytes')} in ${manifest}`,
 });
 
@@ -21,5 +22,7 @@ export const plainControlPlane: ControlPlane = {
   masterMarkers: ['yaml', 'manifest'].map((ending) => `${manifestDirectory}/kube-apiserver.${ending}`),
   kubeconfigs: [...usualKubeconfigs, '/var/lib/kube-scheduler/kubeconfig'],
   listCertificateDirectories: async (_, clientCa) => (clientCa === undefined ? [] : [dirname(clientCa)]),
-  renewal: { text: 'renew it with the tool that created it, then restart the control plane' },
+  renewal: wordRenewal(
+    (it) => `renew ${it} with the tool that created ${it}, then restart the control plane`,
+  ),
 };

@@ -4,9 +4,10 @@ import { dayMs, formatAge, formatDay } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Renewal } from '../../../etcd/distributions/distribution.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { wordRenewal } from '../../../etcd/distributions/renewal.js';
 import { replaceWithRepair } from '../../../etcd/distributions/steps/certificate-commands.js';
 import { findValidityState, isRenewalDue, type Validity } from '../../../host/credentials/validity.js';
-import { joinTexts, mapProse } from '../../../messages/message.js';
+import { joinTexts } from '../../../messages/message.js';
 import { shellCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findHostEtcd } from '../../evidence/host/own-member.js';
@@ -79,7 +80,7 @@ export const authorityRenewal: Renewal = {
 };
 
 /** For a file on a kubeadm host that kubeadm does not manage. */
-export const customRenewal: Renewal = { text: 'renew it with the tool that created it' };
+export const customRenewal: Renewal = wordRenewal((it) => `renew ${it} with the tool that created ${it}`);
 
 /** Returns a text such as `valid for 90 d or longer`. */
 export const describeTimeLeft = (certificates: readonly Validity[], nowMs: number): string =>
@@ -106,12 +107,13 @@ export function suggestKubeadmRenewal(
  * Returns the next step for `count` certificates, with a command that can be copied.
  * @param before words that begin the step
  */
-export function suggestRenewal({ text, command }: Renewal, count: number, before = ''): Advice {
+export function suggestRenewal(
+  { text, pluralText = text, command }: Renewal,
+  count: number,
+  before = '',
+): Advice {
   return {
-    next: joinTexts([
-      before,
-      count === 1 ? text : mapProse(text, (prose) => prose.replace(/(renews?|created) it\b/gu, '$1 them')),
-    ]),
+    next: joinTexts([before, count === 1 ? text : pluralText]),
     commands: command === undefined ? [] : [shellCommand(command)],
   };
 }

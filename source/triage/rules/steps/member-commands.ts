@@ -53,7 +53,8 @@ export function commandsOf(
     return joinTexts([...byText.values()], '; ');
   };
   const isAlike = rest.every(({ renewal }) => renewal.command === first.renewal.command);
-  const renewal = isAlike ? first.renewal : { text: first.renewal.text };
+  const { command: _command, ...wording } = first.renewal;
+  const renewal = isAlike ? first.renewal : wording;
   return {
     status: join('status'),
     log: join('log'),

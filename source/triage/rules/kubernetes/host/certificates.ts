@@ -2,6 +2,7 @@ import { calendarDay, formatCount } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { Renewal } from '../../../../etcd/distributions/distribution.js';
 import { controlPlaneOf, distributionOf } from '../../../../etcd/distributions/registry.js';
+import { wordRenewal } from '../../../../etcd/distributions/renewal.js';
 import { replaceWithRepair } from '../../../../etcd/distributions/steps/certificate-commands.js';
 import { validityTraits } from '../../../evidence/configuration/validity.js';
 import type {
@@ -118,7 +119,10 @@ function findRenewal(role: Role, host: HostEvidence): Renewal {
       return customRenewal;
     case 'kubelet':
       return {
-        text: 'the kubelet renews it as long as the API server and the controller manager work. Read the kubelet’s log to find out why the renewal failed',
+        ...wordRenewal(
+          (it) =>
+            `the kubelet renews ${it} as long as the API server and the controller manager work. Read the kubelet’s log to find out why the renewal failed`,
+        ),
         command: 'journalctl -u kubelet -n 100',
       };
     case 'usual':
