@@ -62,11 +62,20 @@ export function focusOn<Context extends RemedyContext>(context: Context, key: st
     : { ...context, etcd: view, findings: context.findings.filter((each) => !isOfOtherMember(each, view)) };
 }
 
+function controlsUnit({ command }: RemedyStep, unit: string): boolean {
+  const [program, verb = ''] = command.words;
+  return (
+    program === 'systemctl' &&
+    ['stop', 'reset-failed', 'restart'].includes(verb) &&
+    command.words.at(-1) === unit
+  );
+}
+
 /** A unit's steps speak of etcd, which does not say enough on a host with several members. */
 export function nameUnit(steps: readonly RemedyStep[], view: ClusterEvidence): readonly RemedyStep[] {
   const { etcdUnit } = supervisorOf(findLocal(view)?.etcd);
   return steps.map((step) =>
-    etcdUnit !== undefined && hasSeveralLocal(view) && step.text.endsWith(' etcd')
+    etcdUnit !== undefined && hasSeveralLocal(view) && controlsUnit(step, etcdUnit)
       ? { ...step, text: `${step.text} (${safeText(etcdUnit)}.service)` }
       : step,
   );
