@@ -3,6 +3,7 @@ import { keyText } from '../../base/text/safe-text.js';
 import { directoriesAbove } from '../../keyspace/tree/child.js';
 import { countTick } from '../components/list-cursor.js';
 import type { Intent } from '../state/intent.js';
+import { openValue } from '../state/open-value.js';
 import type { ShownFile } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
 import { applyChanges } from './apply-changes.js';
@@ -130,18 +131,13 @@ function closeRow(state: KeysState, row: TreeRow | undefined): KeysStep {
   return settleCursor(state, { ...state, cursor: { kind: 'child', parent, name } });
 }
 
-const openValue = (key: ByteString): readonly Intent[] => [
-  { type: 'show-key', key: toBytes(key) },
-  { type: 'focus', pane: 'value' },
-];
-
 function enterRow(state: KeysState, row: TreeRow | undefined): KeysStep {
   if (row?.kind === 'tail') {
     return retryFailedDirectories(state);
   }
   if (row?.child.directory === undefined) {
     const key = row?.child.leaf?.key;
-    return step(state, [], key === undefined ? [] : openValue(key));
+    return step(state, [], key === undefined ? [] : openValue(toBytes(key)));
   }
   if (row.isOpen) {
     return closeRow(state, row);

@@ -4,6 +4,7 @@ import { helmReleases } from '../../kubernetes/objects/tables/helm.js';
 import type { ObjectTable } from '../../kubernetes/objects/tables/table.js';
 import { followRow, isChoosingMove, moveInList } from '../components/list-cursor.js';
 import type { Intent } from '../state/intent.js';
+import { openValue } from '../state/open-value.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import { type Arrangement, arrangeRows, firstSort, plainArrangement, rearrangeRows } from './arrange.js';
 import {
@@ -335,13 +336,8 @@ function enterSelected(state: ObjectsState, { query }: OpenTable): ObjectsStep {
   if (key === undefined) {
     return step(state);
   }
-  const shown = {
-    type: 'show-key',
-    key: toBytes(key),
-    format: offerFormat(query.kind),
-    opens: 'value',
-  } as const;
-  return step({ ...state, shownKey: key }, [], [shown, { type: 'focus', pane: 'value' }]);
+  const intents = openValue(toBytes(key), { format: offerFormat(query.kind), opens: 'value' });
+  return step({ ...state, shownKey: key }, [], intents);
 }
 
 function restoreFromTable(state: ObjectsState, { query }: OpenTable): ObjectsStep {

@@ -2,7 +2,9 @@ import { toBytes } from '../../base/bytes/byte-string.js';
 import { nameScope } from '../../keyspace/watch/pod-scope.js';
 import type { TailArrangement } from '../../kubernetes/tail/filter-views.js';
 import { findNextSort } from '../../kubernetes/tail/pod-order.js';
+import { isKubernetesFound } from '../../triage/result/kubernetes-check.js';
 import type { Intent } from '../state/intent.js';
+import { openValue } from '../state/open-value.js';
 import type { SharedLog } from '../state/shared-log.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import { findScopes, needsSearch, searchChanges } from './changes.js';
@@ -80,14 +82,7 @@ function enterLine(state: TailState): TailStep {
   if (objectKey === undefined) {
     return step(state);
   }
-  return step(
-    state,
-    [],
-    [
-      { type: 'show-key', key: toBytes(objectKey) },
-      { type: 'focus', pane: 'value' },
-    ],
-  );
+  return step(state, [], openValue(toBytes(objectKey)));
 }
 
 function leaveWorkload(state: TailState): TailState {
@@ -117,9 +112,7 @@ function reduceEvent(state: TailState, event: TailEvent): TailStep {
     case 'connection-changed':
       return event.state.kind === 'ready' ? retryTail(state) : step(state);
     case 'kubernetes-judged': {
-      const { check } = event;
-      const hasKubernetes =
-        check.kind === 'failed' ? check.isFound : check.kind === 'reading' || check.kind === 'judged';
+      const hasKubernetes = isKubernetesFound(event.check);
       return hasKubernetes === state.hasKubernetes ? step(state) : retryTail({ ...state, hasKubernetes });
     }
     case 'file-changed':

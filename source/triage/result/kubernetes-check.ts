@@ -15,6 +15,20 @@ export type KubernetesCheck =
   | { readonly kind: 'failed'; readonly message: string; readonly isFound: boolean }
   | JudgedKubernetes;
 
+/** False while the search runs, and after a failure that has shown no Kubernetes. */
+export function isKubernetesFound(check: KubernetesCheck): boolean {
+  switch (check.kind) {
+    case 'searching':
+    case 'absent':
+      return false;
+    case 'reading':
+    case 'judged':
+      return true;
+    case 'failed':
+      return check.isFound;
+  }
+}
+
 export interface JudgedKubernetes extends Judgement {
   readonly kind: 'judged';
   /** The root of the registry, as a ByteString. Undefined if only this host was examined. */

@@ -2,7 +2,7 @@ import { toBytes } from '../../../../base/bytes/byte-string.js';
 import { explainNoPlan } from '../../../state/session.js';
 import { explainNoSave, requestSave } from '../../../value/save.js';
 import { type Selection, type SubjectAction, send } from './action.js';
-import { findObject, openValue } from './object.js';
+import { findObject, openSelectedValue } from './object.js';
 
 /** Value has its own history, edit and deletion, which act on the revision that it shows. */
 const isInList = ({ pane }: Selection): boolean => pane !== 'value';
@@ -19,7 +19,7 @@ export const keyActions: readonly SubjectAction[] = [
     description: 'show the value; an object is shown as YAML',
     hint: (selection) => (findObject(selection) === undefined ? 'value' : 'YAML'),
     isOffered: (selection) => isInList(selection) || selection.app.value.past !== undefined,
-    run: (selection) => openValue(selection, 'value'),
+    run: (selection) => openSelectedValue(selection, 'value'),
   },
   {
     keys: ['h', 'H'],
@@ -27,7 +27,8 @@ export const keyActions: readonly SubjectAction[] = [
     description: 'list the changes of an object, or show the older values of a key',
     hint: 'history',
     isOffered: isInList,
-    run: (selection) => openValue(selection, findObject(selection) === undefined ? 'versions' : 'history'),
+    run: (selection) =>
+      openSelectedValue(selection, findObject(selection) === undefined ? 'versions' : 'history'),
   },
   {
     keys: ['e'],
@@ -35,7 +36,7 @@ export const keyActions: readonly SubjectAction[] = [
     changes: 'cluster',
     description: 'edit the value in $EDITOR; shows a plan before it writes',
     isOffered: isInList,
-    run: (selection) => openValue(selection, 'edit'),
+    run: (selection) => openSelectedValue(selection, 'edit'),
   },
   {
     keys: ['ctrl+s'],
@@ -49,7 +50,7 @@ export const keyActions: readonly SubjectAction[] = [
       const isShown = value.key === selection.subject.key && value.past === undefined;
       return isShown && explainNoSave(value) === undefined
         ? send(...requestSave(value))
-        : openValue(selection, 'save');
+        : openSelectedValue(selection, 'save');
     },
   },
   {

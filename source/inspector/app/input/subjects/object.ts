@@ -5,6 +5,7 @@ import { advise } from '../../../keymap/refusal.js';
 import { hasPods, offerFormat } from '../../../objects/query.js';
 import type { DescribedObject } from '../../../objects/state.js';
 import type { Intent } from '../../../state/intent.js';
+import { openValue } from '../../../state/open-value.js';
 import { type AppEvent, domainEvent } from '../../reduce.js';
 import { type Selection, type SubjectAction, send } from './action.js';
 
@@ -28,20 +29,13 @@ export function findObject(selection: Selection): DescribedObject | undefined {
   };
 }
 
-export function openValue(
+export function openSelectedValue(
   selection: Selection,
   opens: Extract<Intent, { type: 'show-key' }>['opens'],
 ): readonly AppEvent[] {
   const object = findObject(selection);
-  return send(
-    {
-      type: 'show-key',
-      key: toBytes(selection.subject.key ?? ''),
-      opens,
-      ...(object && { format: offerFormat(object.kind) }),
-    },
-    { type: 'focus', pane: 'value' },
-  );
+  const options = { opens, ...(object && { format: offerFormat(object.kind) }) };
+  return send(...openValue(toBytes(selection.subject.key ?? ''), options));
 }
 
 function findLogsRequest(selection: Selection): Intent | undefined {
@@ -97,6 +91,6 @@ export const objectActions: readonly SubjectAction[] = [
       findObject(selection)?.kind?.kind === 'Secret'
         ? undefined
         : ['x decodes Secrets.', advise('ctrl+w', 'to show more columns')],
-    run: (selection) => openValue(selection, 'secret'),
+    run: (selection) => openSelectedValue(selection, 'secret'),
   },
 ];

@@ -6,7 +6,7 @@ import { chooseEvents } from '../../../../triage/result/recent/choose-events.js'
 import type { RecentEvent, RecentPast } from '../../../../triage/result/recent/recent-past.js';
 import { detailRow, eventRow, isOfMembers } from '../../../components/event-row.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
-import type { Intent } from '../../../state/intent.js';
+import { openValue } from '../../../state/open-value.js';
 import type { OverviewState } from '../../state.js';
 import { type Link, linkToMember, watchLink } from '../links.js';
 import { type Item, type Statement, type Tile, textItem } from '../tile.js';
@@ -190,9 +190,5 @@ function linkToLog(
 }
 
 function linkToHistory(key: Uint8Array): Link {
-  const intents: readonly Intent[] = [
-    { type: 'show-key', key, opens: 'history' },
-    { type: 'focus', pane: 'value' },
-  ];
-  return { hint: 'its history', intents };
+  return { hint: 'its history', intents: openValue(key, { opens: 'history' }) };
 }

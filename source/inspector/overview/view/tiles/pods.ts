@@ -8,6 +8,7 @@ import { fitRow, rowWidth, span } from '../../../../base/text/rows.js';
 import { severitySign } from '../../../../base/text/severity-sign.js';
 import type { Census } from '../../../../triage/evidence/kubernetes/census.js';
 import type { JudgedKubernetes } from '../../../../triage/result/kubernetes-check.js';
+import { isKubernetesFound } from '../../../../triage/result/kubernetes-check.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
 import { columnWidth } from '../../../components/table.js';
 import type { Intent } from '../../../state/intent.js';
@@ -27,7 +28,7 @@ interface Listed extends Omit<Item, 'rows'> {
 
 /** The tile is shown from the start, before Kubernetes is found. */
 const hasPodsTile = (check: OverviewState['kubernetes']): boolean =>
-  check.kind === 'failed' ? check.isFound : check.kind !== 'absent';
+  check.kind === 'searching' || isKubernetesFound(check);
 
 /** Undefined for a cluster without Kubernetes. */
 export function podsTile({ kubernetes: check }: OverviewState, room: ScreenRoom): Tile | undefined {
