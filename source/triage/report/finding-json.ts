@@ -24,7 +24,7 @@ export function findingJson(
     raisedBy: _raisedBy,
     traits: _traits,
     program: _program,
-    file: _file,
+    path: _path,
     object: _object,
     objectNames: _objectNames,
     isInGrace: _isInGrace,

@@ -110,9 +110,9 @@ export function createPathShortener(texts: readonly string[]): (text: string, is
     });
 }
 
-/** The program or the file with which the title begins. */
-const findTitleSubject = ({ title, program, file }: Finding): string | undefined =>
-  [program, file].find((name) => name !== undefined && title.startsWith(`${name} `));
+/** The program, the file or the key with which the title begins. */
+const findTitleSubject = ({ title, program, path }: Finding): string | undefined =>
+  [program, path].find((name) => name !== undefined && title.startsWith(`${name} `));
 
 /**
  * Merges findings that differ only in their program or file, and have the same steps. The merged finding has the title

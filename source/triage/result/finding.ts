@@ -47,8 +47,8 @@ export interface Finding<Rule extends RuleId = RuleId> extends Title {
   readonly installation?: string | undefined;
   /** The static pod of this host that it is about. It is not in the JSON. */
   readonly program?: string | undefined;
-  /** The file of this host that it is about, if its title begins with that path. It is not in the JSON. */
-  readonly file?: string | undefined;
+  /** The file or the key that it is about, if its title begins with that path. It is not in the JSON. */
+  readonly path?: string | undefined;
   /** The nodes or pods that `subject` names or counts. It is not in the JSON. */
   readonly objectNames?: readonly string[];
   /** The object of Kubernetes that it is about, or the first of several. It is not in the JSON. */

@@ -139,18 +139,14 @@ function reportNoResponses(evidence: ClusterEvidence): readonly ResponseVerdict[
     : `; then check the network to ${them}`;
   const check = message`on ${nameHostOf(evidence, others, hosts)}, ${describeFirstChecks(evidence, others)}${network}`;
   const running = others.filter((member) => isResponding(evidence, member));
-  const silence =
-    running.length === 0
-      ? 'no member responds'
-      : `no member serves clients: ${describeAbsence(evidence, running)}`;
+  const moved = parked === undefined ? '' : `, and the manifest of etcd was moved to ${safeText(parked)}`;
   const forOthers = running.length === others.length ? examineRunning(running) : check;
   const verdict: ResponseVerdict = {
     severity: 'critical',
     code: 'no-member-responds',
-    title:
-      parked === undefined
-        ? silence
-        : `${silence}, and the manifest of etcd was moved to ${safeText(parked)}`,
+    ...(running.length === 0
+      ? buildTitle(`no member responds${moved}`)
+      : buildTitle('no member serves clients', `${describeAbsence(evidence, running)}${moved}`)),
     why: 'nothing can be read or written from here',
     evidence: [
       ...(members.length === 0 ? ['no member is known'] : describeFailures(members)),

@@ -14,6 +14,7 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import type { MissedListener } from '../../evidence/host/evidence.js';
 import { findLocal } from '../../evidence/host/own-member.js';
 import type { Advice } from '../../result/finding.js';
+import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice, placeAdvice } from '../advice.js';
 import type { Verdict } from '../rule.js';
 
@@ -21,7 +22,7 @@ import type { Verdict } from '../rule.js';
 export function explainMissedListener(
   evidence: ClusterEvidence,
   endpoints: readonly (string | undefined)[],
-): Pick<Verdict, 'title' | 'evidence' | 'next' | 'commands'> | undefined {
+): Pick<Verdict, 'title' | 'titleParts' | 'evidence' | 'next' | 'commands'> | undefined {
   const { host } = evidence;
   const missed = findValue(host?.missedListener);
   if (missed === undefined || !endpoints.includes(missed.endpoint)) {
@@ -38,7 +39,9 @@ export function explainMissedListener(
         ]),
   ];
   return {
-    title: `etcd on this host listens only on ${formatList(sockets.map(formatAddress))}, not on ${formatAddress(address)}`,
+    ...buildTitle(
+      `etcd on this host listens only on ${formatList(sockets.map(formatAddress))}, not on ${formatAddress(address)}`,
+    ),
     evidence: facts.map(safeText),
     ...placeAdvice(advise(missed, etcd), etcd?.settingPlace),
   };

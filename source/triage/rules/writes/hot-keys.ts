@@ -153,6 +153,7 @@ function reportHotKey(activity: Activity, isHarmful: boolean): Verdict<Code> {
   return {
     code: 'hot-key',
     severity: isHarmful ? 'warning' : 'ok',
+    path: name,
     title: `${name} ${pace}${writer === undefined ? '' : ` by ${writer}`}`,
     why: 'each write stores the whole value again until the next compaction, and sends it to every member and watcher',
     evidence: describeWrites(activity),
@@ -173,6 +174,7 @@ function reportFight(activity: Activity, { path, sides: [one, other] }: FlippedF
   return {
     code: 'fighting-writers',
     severity: isFighting ? 'warning' : 'ok',
+    path: busy.name,
     title: hasTwoWriters
       ? `${[one.writer, other.writer].toSorted().join(' and ')} ${isFighting ? 'fight' : 'fought'} over ${place}`
       : `${place} ${isFighting ? 'flips' : 'flipped'} between two values`,

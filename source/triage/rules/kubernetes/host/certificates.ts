@@ -72,15 +72,15 @@ function reportDates(problem: DateProblem<HostCertificate>, host: HostEvidence):
   const { group, state, severity, text } = problem;
   const users = [...new Set(group.map(({ user }) => user))];
   const isOnlyAdmins = group.every(({ path }) => path.includes('admin'));
-  const file = group.length === 1 ? safeText(group[0].path) : undefined;
+  const path = group.length === 1 ? safeText(group[0].path) : undefined;
   return {
     code: `kube-certificate-${state}`,
     severity: isOnlyAdmins ? 'warning' : severity,
     subject: thisHost,
     // A certificate that is still valid cannot be the cause of another finding.
     ...(state === 'expiring' && { link: 'none' }),
-    file,
-    title: `${file ?? `${group.length} certificates of Kubernetes`} ${text}`,
+    path,
+    title: `${path ?? `${group.length} certificates of Kubernetes`} ${text}`,
     why: `a certificate is rejected outside its validity period, which breaks ${formatNames(users)}`,
     evidence: [formatNames(group.map(describe)), 'by this machine’s clock'],
     ...advise(problem, host),

@@ -130,7 +130,7 @@ function reportAdmin({ evidence }: KubeconfigFault): Verdict<Code> {
 
 function reportKubeconfig(fault: KubeconfigFault, all: KubernetesEvidence): KubernetesVerdict<Code> {
   const { user, path, title, evidence, outcome, identity } = fault;
-  const common = { subject: thisHost, file: safeText(path), title, evidence, placeOf: 'api-server' } as const;
+  const common = { subject: thisHost, path: safeText(path), title, evidence, placeOf: 'api-server' } as const;
   const repair = rewriteKubeconfig(user.replace('kube-', ''), all.host?.node);
   const advice =
     outcome === 'forbidden' && identity === `system:${user}`
