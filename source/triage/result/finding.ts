@@ -8,10 +8,10 @@ import type { TypedCommand } from '../../messages/typed-command.js';
 import type { DiffLine } from '../evidence/changes/diff-lines.js';
 import { type Facts, formatFacts } from '../evidence/facts.js';
 import type { CauseId } from '../evidence/start/cause-ids.js';
+import { buildTitle, type Title } from '../evidence/title.js';
 import type { LinkId } from './links.js';
 import type { RuleId } from './rule-id.js';
 import { isProblem, type Severity, sortWorstFirst } from './severity.js';
-import { buildTitle, type Title } from './title.js';
 import type { Trait } from './traits.js';
 
 /** Each list of rules adds its codes here by declaration merging, because this file must not import the rules. */

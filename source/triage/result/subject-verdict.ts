@@ -2,11 +2,11 @@ import { formatCount } from '../../base/text/quantities.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
 import { formatFacts } from '../evidence/facts.js';
 import { findHostEtcd, findLocal } from '../evidence/host/own-member.js';
+import type { Title } from '../evidence/title.js';
 import type { Diagnosis } from './diagnosis.js';
 import type { Finding } from './finding.js';
 import type { JudgedKubernetes, KubernetesCheck } from './kubernetes-check.js';
 import { essentialRules, findWorstSeverity, isEssential, type Severity } from './severity.js';
-import type { Title } from './title.js';
 import { findNewFault, isControlPlaneProven, isEtcdProven } from './verdict.js';
 
 /** The verdict about etcd, Kubernetes or backups in a few words. */

@@ -4,6 +4,7 @@ import { quoteLine } from '../../../host/logs/quote.js';
 import { validityTraits } from '../configuration/validity.js';
 import { citeLine, type Facts } from '../facts.js';
 import type { PeerTable } from '../peers/evidence.js';
+import type { Title } from '../title.js';
 import type { CauseId } from './cause-ids.js';
 import type { CauseDetails } from './details.js';
 import { type Catalogue, type KnownMessage, matchesMessage } from './messages/message.js';
@@ -84,6 +85,7 @@ export interface StartCause {
   readonly concerns: 'configuration' | 'host' | 'unknown' | 'data' | 'membership' | 'self-repair';
   /** Follows "m1 does not start: ". Lower case, at most about 60 characters. */
   readonly title: string;
+  readonly titleParts?: Title['titleParts'];
   /** The facts that were read, with the file, and the line or offset. */
   readonly evidence: Facts;
   /** The settings that the evidence cites, as flags without dashes. */
@@ -201,9 +203,14 @@ export function findCause(
 }
 
 /** @param key a key of one of the catalogues */
-export const buildCause = (key: string, { title, concerns }: KnownMessage, evidence: Facts): StartCause => ({
+export const buildCause = (
+  key: string,
+  { title, titleParts, concerns }: KnownMessage,
+  evidence: Facts,
+): StartCause => ({
   id: key as CauseId,
   title,
+  ...(titleParts && { titleParts }),
   evidence,
   concerns,
 });

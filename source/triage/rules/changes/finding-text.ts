@@ -31,8 +31,8 @@ import {
 } from '../../evidence/facts.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findServingOnHost } from '../../evidence/host/own-member.js';
+import { buildTitle } from '../../evidence/title.js';
 import { type Advice, type Finding, type FindingChange, joinSteps, listSteps } from '../../result/finding.js';
-import { buildTitle } from '../../result/title.js';
 import { hasTrait } from '../../result/traits.js';
 import { addNote, joinAdvice } from '../advice.js';
 import { isKubectlDown } from '../kubernetes/host/api-server-fault.js';

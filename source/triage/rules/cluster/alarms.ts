@@ -16,9 +16,9 @@ import {
   measureKnownUse,
 } from '../../evidence/cluster/storage.js';
 import type { Facts } from '../../evidence/facts.js';
+import { buildTitle } from '../../evidence/title.js';
 import { describeFillingLeases } from '../../evidence/writes/lease-space.js';
 import { wholeCluster } from '../../result/finding.js';
-import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import {

@@ -8,7 +8,7 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { type Difference, listDifferences, type SettingId } from '../../evidence/cluster/member-settings.js';
 import { findRespondingMembers, memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
 import { findSmallerQuota } from '../../evidence/cluster/storage.js';
-import { buildTitle } from '../../result/title.js';
+import { buildTitle } from '../../evidence/title.js';
 import { buildSubject, defineRule, type Verdict } from '../rule.js';
 import { adviseEqualQuota } from '../steps/raise-quota.js';
 import { isQuotaReported } from './storage.js';

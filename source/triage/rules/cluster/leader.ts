@@ -21,7 +21,7 @@ import {
   quorumSize,
 } from '../../evidence/cluster/responding-members.js';
 import { findLocal } from '../../evidence/host/own-member.js';
-import { buildTitle } from '../../result/title.js';
+import { buildTitle } from '../../evidence/title.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { commandsOf } from '../steps/member-commands.js';
 import { diskCheck } from './lag.js';

@@ -30,8 +30,8 @@ import { findHostEtcd, findLocal, hasSeveralLocal, listLocalViews } from '../../
 import { nameHostOf } from '../../evidence/host/shared-host.js';
 import { describeAbsence, isResponding } from '../../evidence/peers/responses.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
+import { buildTitle } from '../../evidence/title.js';
 import { joinSteps } from '../../result/finding.js';
-import { buildTitle } from '../../result/title.js';
 import { explainMissedListener } from '../host/missed-listener.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from '../start/down-member.js';

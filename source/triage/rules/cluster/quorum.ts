@@ -30,8 +30,8 @@ import { findHostEtcd, isManagedCluster } from '../../evidence/host/own-member.j
 import { nameHostOf } from '../../evidence/host/shared-host.js';
 import { learnerProgress } from '../../evidence/membership/learner-progress.js';
 import { describeAbsence, isResponding } from '../../evidence/peers/responses.js';
+import { buildTitle } from '../../evidence/title.js';
 import type { Advice } from '../../result/finding.js';
-import { buildTitle } from '../../result/title.js';
 import { defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { suggestWithoutQuorum } from '../start/down-member.js';
 import { describeLocalDown } from '../start/local-starts.js';

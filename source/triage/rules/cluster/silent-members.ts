@@ -36,8 +36,8 @@ import { findHostEtcd, findLocal } from '../../evidence/host/own-member.js';
 import { belongsHere, findSharedView, nameHostOf } from '../../evidence/host/shared-host.js';
 import { listBrokenPaths } from '../../evidence/peers/broken-paths.js';
 import { describeAbsence, findPeerRow, isResponding } from '../../evidence/peers/responses.js';
+import { buildTitle } from '../../evidence/title.js';
 import { type Advice, joinSteps } from '../../result/finding.js';
-import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { buildSubject, reportUnknown, type Verdict } from '../rule.js';
 import {

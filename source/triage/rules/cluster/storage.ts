@@ -19,10 +19,10 @@ import {
   quotaWarning,
   reclaimableBytes,
 } from '../../evidence/cluster/storage.js';
+import { buildTitle } from '../../evidence/title.js';
 import { forecastFastFill, forecastFull, type Growth, roughTime } from '../../evidence/writes/forecast.js';
 import { listSteps } from '../../result/finding.js';
 import { isProblem } from '../../result/severity.js';
-import { buildTitle } from '../../result/title.js';
 import { buildSubject, defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { adviseMissingVoters, freeSpaceCommands } from '../steps/advised-commands.js';
 import { commandsOf } from '../steps/member-commands.js';

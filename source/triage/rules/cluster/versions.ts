@@ -12,7 +12,7 @@ import {
   type RespondingMember,
 } from '../../evidence/cluster/responding-members.js';
 import { listFacts } from '../../evidence/facts.js';
-import { buildTitle } from '../../result/title.js';
+import { buildTitle } from '../../evidence/title.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { cancelOldDowngrade } from '../steps/advised-commands.js';
 

@@ -24,8 +24,8 @@ import {
 } from '../../evidence/host/own-member.js';
 import { formatPeerTable } from '../../evidence/peers/describe-table.js';
 import { findPeerRow } from '../../evidence/peers/responses.js';
+import { buildTitle } from '../../evidence/title.js';
 import { type Finding, listSteps } from '../../result/finding.js';
-import { buildTitle } from '../../result/title.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { adviseRestart, listRestartObstacles } from './restart-obstacles.js';
 

@@ -20,8 +20,8 @@ import {
   mayBeOtherMember,
   type StartCause,
 } from '../../evidence/start/cause.js';
+import { buildTitle } from '../../evidence/title.js';
 import type { Advice } from '../../result/finding.js';
-import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { describeCorrection } from '../start/correction.js';

@@ -22,8 +22,8 @@ import {
 import { findHostEtcd, findLocal } from '../../evidence/host/own-member.js';
 import { findSurvivingSide, nameSide } from '../../evidence/split-brain/sides.js';
 import { describeDirectory } from '../../evidence/start/start-doubt.js';
+import { buildTitle } from '../../evidence/title.js';
 import { type Advice, joinSteps, listSteps } from '../../result/finding.js';
-import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, type Verdict } from '../rule.js';
 import { explainWipe } from '../steps/prevent-wipe.js';

@@ -10,8 +10,8 @@ import { findRespondingMembers, memberLabel } from '../../evidence/cluster/respo
 import { findClockProblem, isClockWrong, type ObservedClockProblem } from '../../evidence/host/clock.js';
 import { findLocal } from '../../evidence/host/own-member.js';
 import { hasCauseTrait } from '../../evidence/start/cause.js';
+import { buildTitle } from '../../evidence/title.js';
 import { type Finding, listSteps } from '../../result/finding.js';
-import { buildTitle } from '../../result/title.js';
 import { hasTrait } from '../../result/traits.js';
 import { prefixSteps } from '../advice.js';
 import { defineRule, type Verdict } from '../rule.js';

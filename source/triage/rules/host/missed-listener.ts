@@ -13,8 +13,8 @@ import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import type { MissedListener } from '../../evidence/host/evidence.js';
 import { findLocal } from '../../evidence/host/own-member.js';
+import { buildTitle } from '../../evidence/title.js';
 import type { Advice } from '../../result/finding.js';
-import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice, placeAdvice } from '../advice.js';
 import type { Verdict } from '../rule.js';
 

@@ -3,7 +3,7 @@ import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { isHostOfCluster } from '../../evidence/host/own-member.js';
-import { buildTitle } from '../../result/title.js';
+import { buildTitle } from '../../evidence/title.js';
 import { defineRule, reportUnknown, type Verdict } from '../rule.js';
 
 export const repairRule = defineRule('repair', 'processes', ['repair-unfinished'], judgeRepair, {

@@ -18,7 +18,7 @@ import {
 } from '../../evidence/kubernetes/host-state.js';
 import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
 import { findRemovedNodes } from '../../evidence/kubernetes/node-lifecycle.js';
-import { buildLastingTitle } from '../../result/title.js';
+import { buildLastingTitle } from '../../evidence/title.js';
 import { defineRule, type KubernetesVerdict, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { describeLastLogLine, showKubelet, showProgram } from '../steps/host-commands.js';
 import { isControllerDown } from './controllers.js';

@@ -5,7 +5,7 @@ import { changeWithKubectl } from '../../../messages/kubectl.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import type { ApiServiceEvidence, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { formatNames, serviceText } from '../../evidence/kubernetes/names.js';
-import { buildTitle } from '../../result/title.js';
+import { buildTitle } from '../../evidence/title.js';
 import { defineRule, reportInGrace, reportOk, type Verdict } from '../rule.js';
 import { findBundleFault, renewBundle } from './ca-bundle.js';
 import {

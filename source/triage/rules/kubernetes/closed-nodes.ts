@@ -13,7 +13,7 @@ import type {
 } from '../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import { cordonTaint, isLeaving, isNodeReady } from '../../evidence/kubernetes/node-lifecycle.js';
-import { buildTitle } from '../../result/title.js';
+import { buildTitle } from '../../evidence/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import type { Verdict } from '../rule.js';
 

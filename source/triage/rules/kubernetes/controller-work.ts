@@ -25,7 +25,7 @@ import { formatNames } from '../../evidence/kubernetes/names.js';
 import { findJoiningNodes, isLeaving, isNodeReady } from '../../evidence/kubernetes/node-lifecycle.js';
 import { listOverdueWork, listUnstartedPods } from '../../evidence/kubernetes/overdue-work.js';
 import { listLiveKinds } from '../../evidence/kubernetes/storage.js';
-import { buildLastingTitle, buildTitle } from '../../result/title.js';
+import { buildLastingTitle, buildTitle } from '../../evidence/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { showKubelet, showProgram } from '../steps/host-commands.js';

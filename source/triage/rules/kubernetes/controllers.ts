@@ -23,7 +23,7 @@ import {
   isRetired,
   listUsedLeases,
 } from '../../evidence/kubernetes/silent-controllers.js';
-import { buildLastingTitle, buildTitle } from '../../result/title.js';
+import { buildLastingTitle, buildTitle } from '../../evidence/title.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { adviseFirewall } from '../steps/firewall-advice.js';
 import { describeLastLogLine, showProgram } from '../steps/host-commands.js';

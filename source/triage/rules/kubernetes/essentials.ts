@@ -10,7 +10,7 @@ import {
 } from '../../evidence/kubernetes/evidence.js';
 import { findRecentStart, hasJustStarted } from '../../evidence/kubernetes/host-state.js';
 import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
-import { buildTitle } from '../../result/title.js';
+import { buildTitle } from '../../evidence/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { listJoining } from '../membership/joining.js';
 import { defineRule, type KubernetesVerdict, reportOk, type Verdict } from '../rule.js';

@@ -3,7 +3,7 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findEtcdOutage } from '../../evidence/kubernetes/etcd-outage.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { nameStore } from '../../evidence/sql-store/store.js';
-import { buildTitle } from '../../result/title.js';
+import { buildTitle } from '../../evidence/title.js';
 import { defineRule, type Verdict } from '../rule.js';
 
 const codes = ['kube-etcd-down', 'kube-etcd-no-quorum', 'kube-etcd-alarm'] as const;

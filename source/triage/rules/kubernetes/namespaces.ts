@@ -8,7 +8,7 @@ import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence, NamespaceEvidence } from '../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import { isControllerSilent } from '../../evidence/kubernetes/silent-controllers.js';
-import { buildLastingTitle } from '../../result/title.js';
+import { buildLastingTitle } from '../../evidence/title.js';
 import { defineRule, type Verdict } from '../rule.js';
 import { showObjects } from '../steps/view-commands.js';
 

@@ -26,7 +26,7 @@ import {
   hasBeenReady,
   nodeStartMs,
 } from '../../evidence/kubernetes/node-lifecycle.js';
-import { buildLastingTitle, buildTitle } from '../../result/title.js';
+import { buildLastingTitle, buildTitle } from '../../evidence/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, reportInGrace, reportOk, type Verdict } from '../rule.js';
 import { showKubelet } from '../steps/host-commands.js';

@@ -19,9 +19,9 @@ import {
   isLeaving,
 } from '../../evidence/kubernetes/node-lifecycle.js';
 import { isControllerSilent } from '../../evidence/kubernetes/silent-controllers.js';
+import { buildTitle } from '../../evidence/title.js';
 import type { Advice } from '../../result/finding.js';
 import { isProblem } from '../../result/severity.js';
-import { buildTitle } from '../../result/title.js';
 import { defineRule, reportOk, type Verdict } from '../rule.js';
 import { isThisNode } from '../steps/host-commands.js';
 import { showObjects } from '../steps/view-commands.js';

@@ -13,8 +13,8 @@ import type {
   WebhookEvidence,
 } from '../../evidence/kubernetes/evidence.js';
 import { formatNames, serviceText } from '../../evidence/kubernetes/names.js';
+import { buildTitle } from '../../evidence/title.js';
 import type { Advice } from '../../result/finding.js';
-import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, type KubernetesVerdict, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { showObjects } from '../steps/view-commands.js';

@@ -18,8 +18,8 @@ import type {
   WorkloadEvidence,
 } from '../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
+import { buildTitle } from '../../evidence/title.js';
 import { isProblem } from '../../result/severity.js';
-import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, reportInGrace, reportOk, type Verdict } from '../rule.js';
 import { showObjects } from '../steps/view-commands.js';

@@ -5,7 +5,7 @@ import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { type BusyLoad, busyCoresMin, measureBusyLoad } from '../../evidence/load/busy-members.js';
-import { buildTitle } from '../../result/title.js';
+import { buildTitle } from '../../evidence/title.js';
 import { defineRule, type Verdict } from '../rule.js';
 import { describeClients, formatCores } from './culprits.js';
 

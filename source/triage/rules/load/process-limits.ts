@@ -8,7 +8,7 @@ import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findLocal, findMemberOnHost, findServingOnHost } from '../../evidence/host/own-member.js';
 import { reservedFiles } from '../../evidence/load/shortage.js';
 import { isOutOfConnections } from '../../evidence/start/cause.js';
-import { buildTitle } from '../../result/title.js';
+import { buildTitle } from '../../evidence/title.js';
 import { buildSubject, defineRule, reportOk, type Verdict } from '../rule.js';
 import { adviseOnCause } from '../start/correction.js';
 

@@ -9,7 +9,7 @@ import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findMemberOnHost, findOwnLog } from '../../evidence/host/own-member.js';
 import { nameHostOf } from '../../evidence/host/shared-host.js';
 import type { Stall } from '../../evidence/load/stalls.js';
-import { buildTitle } from '../../result/title.js';
+import { buildTitle } from '../../evidence/title.js';
 import { adviseOnDefragmentations, defragmentationImpact } from '../logs/slow-requests.js';
 import { defineRule, type Verdict } from '../rule.js';
 import { commandsOf } from '../steps/member-commands.js';

@@ -8,7 +8,7 @@ import { chainFacts, type Facts } from '../../evidence/facts.js';
 import { findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
 import { type FailedRun, failureWindowMs, type LogEvidence } from '../../evidence/logs/evidence.js';
 import { findEndingLimit } from '../../evidence/logs/unit-limit.js';
-import { buildTitle } from '../../result/title.js';
+import { buildTitle } from '../../evidence/title.js';
 import { defineRule, type Verdict } from '../rule.js';
 import { messageAdvice } from '../start/message-advice.js';
 import { commandsOf } from '../steps/member-commands.js';

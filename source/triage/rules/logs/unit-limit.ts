@@ -11,7 +11,7 @@ import { findRestartCost } from '../../evidence/cluster/restart-cost.js';
 import { findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
 import type { RecordedUnit } from '../../evidence/logs/runs.js';
 import { findEndedRun, findEndingLimit } from '../../evidence/logs/unit-limit.js';
-import { buildTitle } from '../../result/title.js';
+import { buildTitle } from '../../evidence/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, type Verdict } from '../rule.js';
 

@@ -2,8 +2,8 @@ import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evi
 import { isUnstarted, memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findOwnLog } from '../../evidence/host/own-member.js';
 import { findPeerRow } from '../../evidence/peers/responses.js';
+import { buildTitle } from '../../evidence/title.js';
 import { type Finding, isAbout } from '../../result/finding.js';
-import { buildTitle } from '../../result/title.js';
 
 /** The members that were added within the last minute, as far as this host's log shows. */
 export const listJoining = (evidence: ClusterEvidence): readonly MemberEvidence[] =>

@@ -11,7 +11,7 @@ import {
 } from '../../evidence/cluster/responding-members.js';
 import { findDownMember, needsClusterData } from '../../evidence/host/down-member.js';
 import { learnerProgress } from '../../evidence/membership/learner-progress.js';
-import { buildTitle } from '../../result/title.js';
+import { buildTitle } from '../../evidence/title.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { dataGapAdvice, promotionCommand, removalCommand } from '../steps/advised-commands.js';
 
@@ -98,10 +98,13 @@ function judgeLearnerMember(evidence: ClusterEvidence, learner: RespondingMember
 function reportReady(member: MemberEvidence): Verdict<Code> {
   const name = memberLabel(member);
   return {
-    ...reportOk(`learner ${name} has caught up: promote it`, name),
+    severity: 'ok',
+    subject: name,
+    ...buildTitle(`learner ${name} has caught up`, 'promote it'),
     code: 'learner-ready',
     awaitsOperator: true,
     why: 'until it is promoted, it has no vote and does not help to survive a failure, and etcd accepts no other learner',
+    evidence: '',
     next: 'make it a voting member',
     commands: [promotionCommand(member.id ?? 0n)],
   };

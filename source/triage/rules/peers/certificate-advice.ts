@@ -9,8 +9,8 @@ import { memberLabel, namesOf } from '../../evidence/cluster/responding-members.
 import { listBrokenPaths } from '../../evidence/peers/broken-paths.js';
 import type { CertificateRefusal } from '../../evidence/peers/evidence.js';
 import { findPeerTable, listReachedMembers } from '../../evidence/peers/responses.js';
+import { buildTitle } from '../../evidence/title.js';
 import { listSteps } from '../../result/finding.js';
-import { buildTitle } from '../../result/title.js';
 import type { PathAdvice, Subject } from './path-subject.js';
 
 const trustedCa = setting('peer-trusted-ca-file');

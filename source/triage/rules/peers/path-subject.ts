@@ -1,8 +1,8 @@
 import type { Group } from '../../../base/collections.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import type { BrokenPath } from '../../evidence/peers/broken-paths.js';
+import type { Title } from '../../evidence/title.js';
 import type { Advice } from '../../result/finding.js';
-import type { Title } from '../../result/title.js';
 
 export type PathAdvice = Advice & Title;
 

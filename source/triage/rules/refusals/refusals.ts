@@ -12,8 +12,8 @@ import { findMemberOnHost, findOwnLog } from '../../evidence/host/own-member.js'
 import type { LoggedRefusal, RefusedUser } from '../../evidence/logs/evidence.js';
 import { isHarmful, type Refusal } from '../../evidence/refusals/count.js';
 import { findLastingRefusals, hasOutage } from '../../evidence/refusals/lasting.js';
+import { buildTitle } from '../../evidence/title.js';
 import type { Advice } from '../../result/finding.js';
-import { buildTitle } from '../../result/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { buildSubject, defineRule, type Verdict } from '../rule.js';
 

@@ -27,6 +27,7 @@ function judgeSupervisor(evidence: ClusterEvidence): readonly Verdict<'superviso
       cause: cause.id,
       subject,
       title: cause.title,
+      titleParts: cause.titleParts,
       why: 'nothing restarts etcd on this host if it stops, and no pod starts here',
       evidence: cause.evidence,
       ...describeCorrection(cause, findLocal(evidence)?.etcd),

@@ -12,7 +12,7 @@ import {
   nameSide,
   type SplitBrain,
 } from '../../evidence/split-brain/sides.js';
-import { buildTitle } from '../../result/title.js';
+import { buildTitle } from '../../evidence/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { buildSubject, defineRule, type Verdict } from '../rule.js';
 import { suggestRecover } from '../steps/advised-commands.js';

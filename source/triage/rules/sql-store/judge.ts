@@ -10,8 +10,8 @@ import { findRespondingMembers } from '../../evidence/cluster/responding-members
 import { lacksInodes, usableBytes } from '../../evidence/disk/disk-space.js';
 import { formatFacts } from '../../evidence/facts.js';
 import { backlogRevisions, describeSqlSize, nameStore } from '../../evidence/sql-store/store.js';
+import { buildLastingTitle, buildTitle } from '../../evidence/title.js';
 import type { Severity } from '../../result/severity.js';
-import { buildLastingTitle, buildTitle } from '../../result/title.js';
 import { describeFailures } from '../cluster/silent-members.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { showUsage } from '../steps/view-commands.js';

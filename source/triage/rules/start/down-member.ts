@@ -58,8 +58,8 @@ import {
   describeManifestDoubt,
   listStartDoubts,
 } from '../../evidence/start/start-doubt.js';
+import { buildTitle } from '../../evidence/title.js';
 import { type Advice, joinSteps, listSteps } from '../../result/finding.js';
-import { buildTitle } from '../../result/title.js';
 import { addNote } from '../advice.js';
 import type { Verdict } from '../rule.js';
 import { describeReplacement, replacementCommand, suggestRecover } from '../steps/advised-commands.js';

@@ -1,5 +1,6 @@
 /** The messages of the programs that start etcd: the kubelet, the container runtime, systemd and the kernel. */
 
+import { buildTitle } from '../../title.js';
 import type { Catalogue } from './message.js';
 
 /** Messages with which the kubelet exits. While it is down, no static pod is started. */
@@ -13,13 +14,13 @@ export const kubeletMessages = {
   'kubelet-certificate': {
     texts: ['part of the existing bootstrap client certificate…expired'],
     requires: [],
-    title: 'the kubelet is down: its client certificate has expired',
+    ...buildTitle('the kubelet is down', 'its client certificate has expired'),
     concerns: 'host',
   },
   'kubelet-kubeconfig': {
     texts: ['unable to load bootstrap kubeconfig', 'invalid kubeconfig'],
     requires: [],
-    title: 'the kubelet is down: its kubeconfig cannot be used',
+    ...buildTitle('the kubelet is down', 'its kubeconfig cannot be used'),
     concerns: 'host',
   },
   'runtime-without-cri': {
@@ -42,13 +43,13 @@ export const kubeletMessages = {
   'kubelet-flag': {
     texts: ['unknown flag', 'unrecognized feature gate'],
     requires: [],
-    title: 'the kubelet is down: it is given an unknown flag',
+    ...buildTitle('the kubelet is down', 'it is given an unknown flag'),
     concerns: 'host',
   },
   'kubelet-cgroup-v1': {
     texts: ['kubelet is configured to not run on a host using cgroup v1'],
     requires: [],
-    title: 'the kubelet is down: this host uses cgroup v1',
+    ...buildTitle('the kubelet is down', 'this host uses cgroup v1'),
     concerns: 'host',
   },
   // The kubelet wraps the messages about feature gates and cgroup v1 in these.
@@ -59,13 +60,13 @@ export const kubeletMessages = {
       'failed to validate kubelet configuration',
     ],
     requires: [],
-    title: 'the kubelet is down: its configuration cannot be used',
+    ...buildTitle('the kubelet is down', 'its configuration cannot be used'),
     concerns: 'host',
   },
   'kubelet-checkpoint': {
     texts: ['could not restore state from checkpoint'],
     requires: [],
-    title: 'the kubelet is down: it cannot use one of its checkpoint files',
+    ...buildTitle('the kubelet is down', 'it cannot use one of its checkpoint files'),
     concerns: 'host',
   },
   'kubelet-cgroups': {
@@ -75,7 +76,7 @@ export const kubeletMessages = {
       'Failed to start ContainerManager…QOS',
     ],
     requires: [],
-    title: 'the kubelet is down: it cannot set up its cgroups',
+    ...buildTitle('the kubelet is down', 'it cannot set up its cgroups'),
     concerns: 'host',
   },
 } as const satisfies Catalogue;

@@ -1,3 +1,4 @@
+import type { Title } from '../../title.js';
 import type { RequiredFact } from '../witness.js';
 
 /** A kind of cause, with the messages that show it. docs/reference/start-failures.md is made from these. */
@@ -7,6 +8,7 @@ export interface KnownMessage {
   /** The message is no cause if one of these facts is known to be false. Empty if no fact at hand could contradict it. */
   readonly requires: readonly RequiredFact[];
   readonly title: string;
+  readonly titleParts?: Title['titleParts'];
   readonly concerns: 'configuration' | 'host' | 'data' | 'membership';
 }
 

@@ -25,8 +25,8 @@ import {
 } from '../../../evidence/kubernetes/host-state.js';
 import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
 import { listLiveKinds } from '../../../evidence/kubernetes/storage.js';
+import { buildTitle, type Title } from '../../../evidence/title.js';
 import { type Advice, joinSteps } from '../../../result/finding.js';
-import { buildTitle, type Title } from '../../../result/title.js';
 import type { Trait } from '../../../result/traits.js';
 import type { KubernetesVerdict } from '../../rule.js';
 import { adviseFirewall } from '../../steps/firewall-advice.js';

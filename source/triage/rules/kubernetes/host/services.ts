@@ -13,6 +13,7 @@ import {
 } from '../../../evidence/kubernetes/host-state.js';
 import { thisHost } from '../../../evidence/kubernetes/names.js';
 import { hasCauseTrait, type StartCause } from '../../../evidence/start/cause.js';
+import { buildTitle } from '../../../evidence/title.js';
 import type { Advice } from '../../../result/finding.js';
 import { hasTrait } from '../../../result/traits.js';
 import { buildStep, joinAdvice } from '../../advice.js';
@@ -47,7 +48,7 @@ function judgeHostServices(evidence: KubernetesEvidence): readonly Verdict<Code>
       cause: cause.id,
       severity: 'critical',
       subject: thisHost,
-      title: `on this host, ${cause.title}`,
+      ...buildTitle(`on this host, ${cause.titleParts?.statement ?? cause.title}`, cause.titleParts?.detail),
       why: `no pod starts on this host, and no container is restarted${host?.isMaster === false ? '' : ', including the control plane'}; running containers continue`,
       evidence: cause.evidence,
       ...adviseOnService(cause, host),

@@ -14,9 +14,9 @@ import { findComponent, isHostApiServerDown } from '../../../evidence/kubernetes
 import type { KubeadmNode } from '../../../evidence/kubernetes/kubeadm-node.js';
 import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
 import { describeManifestDoubt, mayAdviseMove } from '../../../evidence/start/start-doubt.js';
+import { buildTitle } from '../../../evidence/title.js';
 import type { Advice } from '../../../result/finding.js';
 import type { Severity } from '../../../result/severity.js';
-import { buildTitle } from '../../../result/title.js';
 import { defineRule, type KubernetesVerdict, reportOk, type Verdict } from '../../rule.js';
 import { rewriteKubeconfig, rewriteManifest } from '../../steps/kubeadm-commands.js';
 import { isControllerDown } from '../controllers.js';

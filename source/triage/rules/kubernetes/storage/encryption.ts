@@ -20,8 +20,8 @@ import {
   formatResource,
   listLiveKinds,
 } from '../../../evidence/kubernetes/storage.js';
+import { buildTitle } from '../../../evidence/title.js';
 import { wholeCluster } from '../../../result/finding.js';
-import { buildTitle } from '../../../result/title.js';
 import { addNote } from '../../advice.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../rule.js';
 import { formatAtLeast } from './kinds.js';

@@ -18,7 +18,7 @@ import { findClusterTime } from '../../../evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../../evidence/kubernetes/names.js';
 import { formatResource, listLiveKinds } from '../../../evidence/kubernetes/storage.js';
-import { buildTitle } from '../../../result/title.js';
+import { buildTitle } from '../../../evidence/title.js';
 import { defineRule, reportOk, type Verdict } from '../../rule.js';
 import { isHostApiServerWaitingForLists } from '../host/api-server.js';
 

@@ -24,8 +24,8 @@ import {
   type PodFailure,
   type Upgrade,
 } from '../../../evidence/kubernetes/upgrade/state.js';
+import { buildTitle } from '../../../evidence/title.js';
 import { type Advice, type Finding, listSteps } from '../../../result/finding.js';
-import { buildTitle } from '../../../result/title.js';
 import { defineRule, type Verdict } from '../../rule.js';
 
 const codes = ['upgrade-under-way', 'kube-version-skew'] as const;
