@@ -31,6 +31,10 @@ export class RoutineIndex {
   readonly #memberships: (Membership | undefined)[];
   /** The numbers of the newest entries that are not folded, or may yet fail. Ascending. */
   #candidates: number[] = [];
+  /** The candidates that are not folded now, newest first. */
+  #unfolded: readonly number[] = [];
+  /** False while the finder has seen nothing since the candidates were judged, as when only leases are renewed. */
+  #hasNews = false;
   /** The number of the next entry to read. */
   #next: number;
   /** The log's `next` at the last pass. Lists may have shown the entries before it. */
@@ -75,8 +79,7 @@ export class RoutineIndex {
         numbers.push(number);
       }
     }
-    const read = numbers.length < count ? this.#candidates.filter((number) => !this.isFolded(number)) : [];
-    return [...numbers, ...read.reverse()].slice(0, count);
+    return [...numbers, ...this.#unfolded.slice(0, count - numbers.length)];
   }
 
   /** Reads new entries, until the cost reaches its limit. */
@@ -84,6 +87,7 @@ export class RoutineIndex {
     const log = this.#log;
     if (this.#next < log.first) {
       this.#finder.interrupt();
+      this.#hasNews = true;
       this.#next = log.first;
     }
     if (!this.#isFlooded()) {
@@ -92,14 +96,22 @@ export class RoutineIndex {
         left -= this.#read(this.#next);
       }
       this.#keepPast();
-      this.#candidates = this.#candidates
-        .filter((number) => {
-          const membership = this.#membershipAt(number);
-          return membership === undefined || !isSettled(membership);
-        })
-        .slice(-candidatesMax);
+    }
+    if (this.#hasNews) {
+      this.#judgeCandidates();
     }
     this.#passed = log.next;
+  }
+
+  #judgeCandidates(): void {
+    this.#hasNews = false;
+    this.#candidates = this.#candidates
+      .filter((number) => {
+        const membership = this.#membershipAt(number);
+        return membership === undefined || !isSettled(membership);
+      })
+      .slice(-candidatesMax);
+    this.#unfolded = this.#candidates.filter((number) => !this.isFolded(number)).reverse();
   }
 
   /**
@@ -156,6 +168,7 @@ export class RoutineIndex {
       return cost.unread;
     }
     this.#candidates.push(number);
+    this.#hasNews = true;
     const entry = number >= log.start && number < log.next - backlogMax ? undefined : log.peek(number);
     if (entry?.kind !== 'change') {
       // A remark of the history says that changes are missing.
