@@ -66,6 +66,11 @@ const reportAgeMaxMs = 30_000;
 const pauseForNodeMs = 2;
 /** Each verdict decodes the objects that have changed, so verdicts are rarer in a flood. */
 const floodPause = { forChangeMs: 0.5, maxMs: 5_000 } as const;
+/**
+ * While a healthy control plane only renews its leases, every second probe gets a verdict. A lease that
+ * stops takes longer than this to expire: 15 s by default for a controller, and 40 s for a node.
+ */
+const quietPauseMs = 3_000;
 
 /**
  * Keeps the verdict about one Kubernetes up to date. It reads the objects once, and then takes their changes from the
@@ -90,6 +95,8 @@ export class FollowedKubernetes {
   #hostAskedMs = 0;
   #judgedMs = 0;
   #unjudgedChanges = 0;
+  /** True if only leases have been renewed since the last verdict began. */
+  #hasOnlyRenewals = false;
   #retriedMs: number;
   #latestRun = 0;
   #reportedRun = 0;
@@ -113,7 +120,9 @@ export class FollowedKubernetes {
       this.#reader.apply(event);
       surveys.noteEvent(event, this.#reader.root);
     }
-    if (this.#heartbeats?.take(events, this.#services.nowMs()).hasOtherServers) {
+    const changes = this.#heartbeats?.take(events, this.#services.nowMs());
+    this.#hasOnlyRenewals &&= changes?.hasOnlyRenewals === true;
+    if (changes?.hasOtherServers) {
       this.#askHost().catch(this.#owner.fail);
     }
   }
@@ -144,7 +153,9 @@ export class FollowedKubernetes {
       this.#survey().catch(this.#owner.fail);
     }
     const floodMs = Math.min(floodPause.maxMs, floodPause.forChangeMs * this.#unjudgedChanges);
-    if (wasSilent || nowMs - this.#judgedMs >= Math.max(floodMs, pauseForNodeMs * evidence.nodeLeases.read)) {
+    const quietMs = this.#hasOnlyRenewals && !this.#isCritical && !isTroubled ? quietPauseMs : 0;
+    const pauseMs = Math.max(floodMs, quietMs, pauseForNodeMs * evidence.nodeLeases.read);
+    if (wasSilent || nowMs - this.#judgedMs >= pauseMs) {
       this.#judge().catch(this.#owner.fail);
     }
   }
@@ -205,7 +216,7 @@ export class FollowedKubernetes {
   /** Asks etcd only for what it has not read before. A run takes many turns, and reports unless a later run has. */
   async #judge(): Promise<void> {
     this.#latestRun += 1;
-    this.#unjudgedChanges = 0;
+    [this.#unjudgedChanges, this.#hasOnlyRenewals] = [0, true];
     const [run, stage, services] = [this.#latestRun, this.#stage, this.#services];
     const { objects, pods } = await this.#readObjects(stage !== 'judging');
     const [hostObservations, gaps] = [this.#hostObservations, this.#gaps];

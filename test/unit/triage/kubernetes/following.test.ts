@@ -238,6 +238,21 @@ test('renewed leases cause no further survey, and leave no check outdated', asyn
   });
 });
 
+test('among renewed leases, a changed node gets its verdict with the next probe', async () => {
+  await withCluster(kubernetesWith([]), async (cluster) => {
+    // Some of these changes follow a verdict, and some a probe that the renewals have let pass.
+    for (const renewals of [1, 2, 3, 4]) {
+      for (let round = 0; round < renewals; round += 1) {
+        await cluster.run(2_000);
+      }
+      const unhealthy = renewals % 2;
+      cluster.write('/registry/minions/worker-1', node('worker-1', unhealthy ? { status: 'False' } : {}));
+      await cluster.run(2_000);
+      assert.equal(cluster.check.nodes?.unhealthy, unhealthy);
+    }
+  });
+});
+
 test('a further survey reads only the kinds that were written, and keeps the others', async (t) => {
   const map = (text: string) => ({
     apiVersion: 'v1',
