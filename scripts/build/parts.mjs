@@ -55,11 +55,14 @@ function chunksNeededBy(entries, outputs) {
   return needed;
 }
 
+/** The inspector needs the messages and tables of the WAL's reader, and would load all offline code for them. */
+const sharedWithWalReader =
+  /^node-core\/offline\/(?:history\/thread\/|history\/solver\/column\.ts|salvage\/(?:key-)?names\.ts)/u;
+
 /** The package or the folder from which most of a chunk comes: `yaml`, `triage`, `commands-read`. */
 function areaOf({ inputs, entryPoint = 'source/base/' }) {
   const bySize = Object.keys(inputs).sort((a, b) => inputs[b].bytesInOutput - inputs[a].bytesInOutput);
-  // The inspector talks to the WAL's reader, and would load all offline code for these few messages.
-  if (bySize[0]?.startsWith('node-core/offline/history/thread/')) {
+  if (sharedWithWalReader.test(bySize[0] ?? '')) {
     return 'history-thread';
   }
   const [, area] = /^(?:.*node_modules\/@?|source\/)?((?:commands|node-core|noble)\/\w+(?=\/)|[\w-]+)/.exec(
