@@ -31,6 +31,13 @@ export function parseValidYaml(text: string): YamlValue | undefined {
  * @throws YamlError
  */
 export function parseYaml(text: string): YamlValue {
+  // go-yaml refuses a NUL, but this library takes it as text.
+  if (text.includes('\0')) {
+    const line = text.slice(0, text.indexOf('\0')).split('\n').length;
+    throw new YamlError(
+      `line ${line}: a NUL byte, as in a damaged file or in UTF-16 without a byte-order mark`,
+    );
+  }
   const lines = new LineCounter();
   const composer = new Composer({ schema: 'failsafe', uniqueKeys: false, prettyErrors: false });
   for (const { contents, errors } of composer.compose(new Parser(lines.addNewLine).parse(text))) {

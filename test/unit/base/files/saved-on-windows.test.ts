@@ -148,6 +148,18 @@ for (const [form, encode] of Object.entries(utf16Forms)) {
   });
 }
 
+test('YAML in UTF-16 without a mark is invalid, as it is for etcd', async () => {
+  const { etcd, attempts } = await discoverWith({
+    [unit]: '[Service]\nExecStart=/usr/bin/etcd --config-file /srv/etcd.yml\n',
+    '/srv/etcd.yml': littleEndian(`listen-client-urls: ${endpoint}\n`),
+  });
+  assert.equal(etcd, undefined);
+  assert.match(
+    attempts.flatMap(({ problems }) => problems).join(),
+    /etcd\.yml .*line 1: a NUL byte.*UTF-16/u,
+  );
+});
+
 test('a password in UTF-16 without a mark is refused, not sent with its NUL bytes', async () => {
   const connecting = connectWith((flag, text) =>
     Buffer.from(text, flag === 'password-file' ? 'utf16le' : 'utf8'),
