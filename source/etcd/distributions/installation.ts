@@ -126,3 +126,7 @@ export interface HostSqlStore {
   /** The absolute path of the SQLite file on the host, not below `ETCDSCOPE_ROOT`. Undefined for other databases. */
   readonly databaseFile: string | undefined;
 }
+
+/** False if the data directory is not known, or ends with the member's container. */
+export const hasLastingData = ({ dataDirectory, container }: HostEtcd): boolean =>
+  dataDirectory !== undefined && container?.dataInLayer === undefined;

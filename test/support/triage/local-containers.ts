@@ -127,3 +127,12 @@ export const withLocalDisks = (
     };
   }),
 });
+
+/** Moves the data of each container into its writable layer. */
+export const withoutVolumes = (evidence: ClusterEvidence): ClusterEvidence => ({
+  ...evidence,
+  installations: evidence.installations?.map(({ etcd, ...local }) => ({
+    ...local,
+    etcd: etcd?.container && { ...etcd, container: { ...etcd.container, dataInLayer: etcd.dataDirectory } },
+  })),
+});

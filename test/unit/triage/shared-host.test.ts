@@ -11,7 +11,7 @@ import { findHostLog } from '../../../source/triage/result/finding-targets.js';
 import { isProblem } from '../../../source/triage/result/severity.js';
 import { memberId, withStatus } from '../../support/triage/cluster-evidence.js';
 import { diagnoseEvidence } from '../../support/triage/diagnosis.js';
-import { composeHost, containerOf } from '../../support/triage/local-containers.js';
+import { composeHost, containerOf, withoutVolumes } from '../../support/triage/local-containers.js';
 import { test } from '../../support/untimed-test.js';
 
 const stopped = { state: 'stopped' } as const;
@@ -122,6 +122,10 @@ test('a wrong setting is corrected in the Compose file, and needs a new containe
   assert.match(next, /service m2 of \/srv\/app\/compose\.yaml.*app-m2-1 must be created again/u);
   assert.match(next, /docker compose -p app -f \/srv\/app\/compose\.yaml up -d --no-deps m2$/u);
   assert.doesNotMatch(next, /docker (?:re)?start/u);
+
+  const inLayer = withoutVolumes(composeHost({}, { ...stopped, causes: [cause] }, {}));
+  assert.match(findProblem(inLayer, 'invalid-flag').next, /copy it out first/u);
+  assert.doesNotMatch(findProblem(inLayer, 'invalid-flag').next, /docker compose/u);
 });
 
 test('if all are stopped, each is started, and the member with the newest data first', () => {

@@ -2,7 +2,7 @@
 
 import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { type HostEtcd, hasLastingData } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { controlPlane } from '../../../etcd/distributions/steps/pods.js';
 import { formatUnits, startUnits, stopUnits } from '../../../etcd/distributions/steps/units.js';
@@ -25,8 +25,7 @@ import { type Condition, type Refusal, type RemedyContext, type RemedyStep, refu
 /** Undefined unless this host has a member whose data directory is known and may be written, and that `repair` can stop and start. */
 export function findReplaceableEtcd(evidence: ClusterEvidence): HostEtcd | undefined {
   const etcd = findHostEtcd(evidence);
-  const isWritable = etcd?.dataDirectory !== undefined && etcd.container?.dataInLayer === undefined;
-  return supervisorOf(etcd).isRepairable && isWritable ? etcd : undefined;
+  return etcd !== undefined && supervisorOf(etcd).isRepairable && hasLastingData(etcd) ? etcd : undefined;
 }
 
 /**

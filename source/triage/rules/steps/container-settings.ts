@@ -3,7 +3,7 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { findComposeCommand } from '../../../etcd/distributions/compose-command.js';
-import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { type HostEtcd, hasLastingData } from '../../../etcd/distributions/installation.js';
 import { listStartCommands } from '../../../etcd/distributions/printed-steps.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { nameRunner } from '../../../etcd/distributions/runner-name.js';
@@ -82,7 +82,7 @@ function describePlaces(containers: readonly HostEtcd[]): string {
   );
   const edit = places.length === 0 ? '' : `make the change in ${safeText(formatList(places))}. Then `;
   const names = formatList(containers.flatMap((etcd) => nameRunner(etcd) ?? []));
-  const loss = containers.every(({ dataDirectory, container }) => dataDirectory && !container?.dataInLayer)
+  const loss = containers.every(hasLastingData)
     ? ''
     : '. Data that is in no volume is lost then, so copy it out first';
   return `${edit}${names} must be created again, with the same volumes${containers.length > 1 ? ' and one at a time' : ''}, because a restart keeps the old settings${loss}`;

@@ -24,7 +24,12 @@ import { describeDocker } from '../../../support/hosts/instances.js';
 import { causeOf, choosing, diagnosisOf, journalOf } from '../../../support/repair/diagnoses.js';
 import { hostOf, notRead, probedAtMs } from '../../../support/triage/cluster-evidence.js';
 import { diagnoseEvidence } from '../../../support/triage/diagnosis.js';
-import { composeHost, containerOf, withLocalDisks } from '../../../support/triage/local-containers.js';
+import {
+  composeHost,
+  containerOf,
+  withLocalDisks,
+  withoutVolumes,
+} from '../../../support/triage/local-containers.js';
 import { test } from '../../../support/untimed-test.js';
 import { assertObjections } from '../plans/effects/assert-checks.js';
 
@@ -105,14 +110,6 @@ test('next to a cluster that began again, nothing runs unasked, and no flag stop
     'docker stop app-m3-1',
     'repair --new-cluster --data-dir /volumes/m1',
   ]);
-});
-
-const withoutVolumes = (evidence: ClusterEvidence): ClusterEvidence => ({
-  ...evidence,
-  installations: evidence.installations?.map(({ etcd, ...local }) => ({
-    ...local,
-    etcd: etcd?.container && { ...etcd, container: { ...etcd.container, dataInLayer: etcd.dataDirectory } },
-  })),
 });
 
 test('a container without a volume is started, but not next to another history, and its data is never replaced', async () => {
