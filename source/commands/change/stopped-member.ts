@@ -85,7 +85,7 @@ function refuseSeveralMembers(members: readonly HostEtcd[]): void {
   if (members.length > 1) {
     const lines = members.map((etcd) =>
       safeText(
-        `  ${etcd.name ?? 'default'} (${keyOf(etcd)}): ${selectMember(etcd).map(shellWord).join(' ')}`,
+        `  ${etcd.name ?? 'default'} (${keyOf(etcd)}): ${selectMember(etcd).map(shellWord).join(' ') || 'its data is in no volume or directory of this host'}`,
       ),
     );
     throw new ExpectedError(['this host runs several members, so name one:', ...lines].join('\n'));

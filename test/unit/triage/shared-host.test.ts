@@ -68,6 +68,13 @@ test('a restarting container is not called stopped, and its rejoin names its dat
   assert.doesNotMatch(text, /stopped/u);
 });
 
+test('a container that has lost its data with its layer gets a volume before it joins', () => {
+  const evidence = withoutVolumes(composeHost({}, {}, { state: 'restarting', revision: 'none' }));
+  const { next } = findProblem(evidence, 'empty-directory');
+  assert.match(next, /app-m3-1 has no volume.*with a volume.*etcdscope repair$/u);
+  assert.doesNotMatch(next, /rejoin|member replace/u);
+});
+
 test('a paused container is unpaused, and not restarted', () => {
   const cause = checkPaused({ etcd: containerOf(2, 'paused') } as never) as StartCause;
   const { text } = findProblem(composeHost({}, { state: 'paused', causes: [cause] }, {}), 'cgroup-frozen');

@@ -9,7 +9,7 @@ import { formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { describeRetirement } from '../../../etcd/distributions/retirement.js';
-import { explainDataInLayer } from '../../../etcd/distributions/runner-name.js';
+import { explainDataInLayer, nameRunner } from '../../../etcd/distributions/runner-name.js';
 import { isFarBelow } from '../../../etcd/identity/choose-side.js';
 import { findFailure, findValue } from '../../../host/probe-result.js';
 import { markRestart, message, type Text } from '../../../messages/message.js';
@@ -210,6 +210,12 @@ function suggestJoin(
 ): Advice {
   const join = message`${lead}join the member to the cluster${past === 'added' ? '' : ' again'}`;
   const inLayer = explainDataInLayer(etcd);
+  if (inLayer !== undefined && data === 'empty') {
+    return {
+      next: message`${nameRunner(etcd) ?? ''} has no volume, so it loses its data whenever it is created again. Stop it, and create it again with a volume for its data directory. Then join the member to the cluster`,
+      commands: [onExamined('repair')],
+    };
+  }
   if (inLayer !== undefined) {
     return { next: message`${join}. But ${inLayer}. Then run triage again` };
   }

@@ -55,7 +55,7 @@ export async function describeContainer(
 }
 
 /**
- * Data in the writable layer counts as the data directory only while the container is stopped, because the locks of a
+ * Data in the writable layer counts as the data directory only while the container has no process, because the locks of a
  * running etcd are on the mounted files. A unit may create its container again at each start, and so discard the layer.
  */
 async function addFacts(
@@ -72,7 +72,7 @@ async function addFacts(
   const dataInLayer = await locateInLayer(host, container, inside);
   return changeEtcd(candidate, {
     container: { ...facts, ...(dataInLayer && { dataInLayer }) },
-    dataDirectory: facts.state === 'stopped' ? dataInLayer : undefined,
+    dataDirectory: ['stopped', 'restarting'].includes(facts.state) ? dataInLayer : undefined,
   });
 }
 

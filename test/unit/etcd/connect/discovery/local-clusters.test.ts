@@ -201,9 +201,9 @@ test('a cluster without ports opens although all its containers are stopped, and
   assert.equal((await listKeys(resolved))?.length, 3);
 });
 
-test('data in the writable layer is the data directory only of a stopped container, and only if it is there', async (t) => {
+test('data in the writable layer is the data directory only of a container without a process, and only if it is there', async (t) => {
   const host = await tree(t);
-  await addProject(host, { name: 'shop', states: ['running', 'stopped', 'stopped'] });
+  await addProject(host, { name: 'shop', states: ['running', 'restarting', 'stopped'] });
   const inLayer = (n: number) => `/var/lib/docker/overlay2/layer${n}/diff/etcd${n}.etcd`;
   for (const n of numbers) {
     await host.write({
