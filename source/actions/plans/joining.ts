@@ -4,6 +4,7 @@ import { formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { addsMembersItself, describeNewHost } from '../../etcd/distributions/new-member.js';
 import { findPod, isInSet, type Pod } from '../../etcd/distributions/pod-names.js';
+import { nameRunner } from '../../etcd/distributions/runner-name.js';
 import { findFailure } from '../../host/probe-result.js';
 import { message } from '../../messages/message.js';
 import { comment, type Script } from '../../messages/script.js';
@@ -20,9 +21,9 @@ import {
 } from '../../triage/evidence/cluster/responding-members.js';
 import {
   findHostEtcd,
-  findLocal,
-  findMemberOnHost,
+  findLocalOf,
   findStatefulSet,
+  hasSeveralLocal,
 } from '../../triage/evidence/host/own-member.js';
 import { learnerProgress, listUnreached } from '../../triage/evidence/membership/learner-progress.js';
 import { findNewMember, findQuotaFlag, hostOf, sharePeerUrl } from './new-member.js';
@@ -105,6 +106,16 @@ export function describeStart(
       ),
     ];
   }
+  const local = evidence.installations?.find(
+    ({ etcd }) => etcd?.container && sharePeerUrl(etcd, member),
+  )?.etcd;
+  if (local !== undefined && hasSeveralLocal(evidence)) {
+    return [
+      comment(
+        message`On this host, ${nameRunner(local) ?? ''} runs ${safeText(member.name)}. If it does not join, see its next steps: ${onExamined('triage')}`,
+      ),
+    ];
+  }
   const others = evidence.members.filter((each) => each.id !== without && !sharePeerUrl(each, member));
   const [running] = findRespondingMembers({ ...evidence, members: others });
   const host = {
@@ -123,11 +134,11 @@ export function describeStart(
     : [...describeNewHost(undefined, host, pod.set), ...forwarding];
 }
 
-/** True for this host's member after a rejoin, which needs no flags. */
+/** True for a local member after a rejoin, which needs no flags. */
 function hasDataOnHost(evidence: ClusterEvidence, member: MemberEvidence): boolean {
-  const stored = findLocal(evidence)?.stored;
-  const isStored = stored?.known === true && stored.value?.memberId === member.id;
-  return member === findMemberOnHost(evidence) && (isStored || member.status.known);
+  const local = findLocalOf(evidence, member);
+  const isStored = local?.stored?.known === true && local.stored.value?.memberId === member.id;
+  return local !== undefined && (isStored || member.status.known);
 }
 
 /** The state of a new member on its way. */

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { describeStart } from '../../../source/actions/plans/joining.js';
 import { describeRecovery } from '../../../source/actions/recovery/guide.js';
 import { recoveryLines, renderGuide } from '../../../source/actions/recovery/render-guide.js';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
@@ -238,4 +239,13 @@ test('a stopped container whose data is not found is started, and its member is 
   const { next } = findProblem({ ...evidence, installations }, 'member-down');
   assert.match(next, /docker start app-m3-1$/u);
   assert.doesNotMatch(next, /member replace/u);
+});
+
+test('a new member that a local container runs gets no command that would start etcd on the host', () => {
+  const evidence = composeHost({}, {}, { state: 'restarting', revision: 'none' });
+  const describe = (name: string) =>
+    JSON.stringify(describeStart(evidence, { name, peerUrls: [`http://${name}:2380`] }, [], memberId(3)));
+  assert.match(describe('m3'), /the container app-m3-1/u);
+  assert.doesNotMatch(describe('m3'), /initial-cluster/u);
+  assert.match(describe('m4'), /initial-cluster/u);
 });
