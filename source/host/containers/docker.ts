@@ -14,11 +14,24 @@ import {
   valueAt,
 } from './records.js';
 
+async function listRoots(host: HostFiles): Promise<readonly string[]> {
+  const configured = textAt(await readJson(host, '/etc/docker/daemon.json'), 'data-root');
+  return configured ? [configured] : ['/var/lib/docker', '/var/snap/docker/common/var-lib-docker'];
+}
+
+/** Lists the directories of a Compose project's named volumes, whether a container uses them or not. */
+export async function listProjectVolumes(host: HostFiles, project: string): Promise<readonly string[]> {
+  const listing = (await listRoots(host)).map(async (root) =>
+    (await listNames(host, `${root}/volumes`))
+      .filter((name) => name.startsWith(`${project}_`))
+      .map((name) => `${root}/volumes/${name}/_data`),
+  );
+  return (await Promise.all(listing)).flat();
+}
+
 /** Lists the containers of Docker and Compose, without the containers of Kubernetes pods. */
 export async function* listDockerContainers(host: HostFiles): AsyncIterable<Container> {
-  const configured = textAt(await readJson(host, '/etc/docker/daemon.json'), 'data-root');
-  const roots = configured ? [configured] : ['/var/lib/docker', '/var/snap/docker/common/var-lib-docker'];
-  for (const root of roots) {
+  for (const root of await listRoots(host)) {
     for (const id of await listNames(host, `${root}/containers`)) {
       const config = await readJson(host, `${root}/containers/${id}/config.v2.json`);
       if (config !== undefined && textAt(config, 'Config', 'Labels', 'io.kubernetes.pod.uid') === '') {

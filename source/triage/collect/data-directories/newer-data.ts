@@ -21,6 +21,7 @@ import {
   readDataDirectories,
   readDataDirectory,
 } from '../../../etcd/snapshots/older-data.js';
+import { listProjectVolumes } from '../../../host/containers/docker.js';
 import { expandPlace } from '../../../host/expand-place.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { findFlagPath } from '../../../host/host-path.js';
@@ -64,9 +65,16 @@ async function compareData(host: HostFiles, etcd: HostEtcd, dataDirectory: strin
     revision: Infinity,
     writtenAtMs: await readWriteTime(host, `${dataDirectory}/member`),
   };
-  const found = (
-    await readDataDirectories(host, await listPlacesAround(host, dataDirectory), dataDirectory)
-  ).filter(({ path, fileId }) => fileId !== own?.fileId && !isKeptData(path));
+  // An edit of a Compose file may have left the data behind in a volume.
+  const project = own === undefined ? etcd.container?.compose?.project : undefined;
+  const volumes = project === undefined ? [] : await listProjectVolumes(host, project);
+  const places = [
+    ...(await listPlacesAround(host, dataDirectory)),
+    ...volumes.flatMap((volume) => [volume, `${volume}/*`]),
+  ];
+  const found = (await readDataDirectories(host, places, dataDirectory)).filter(
+    ({ path, fileId }) => fileId !== own?.fileId && !isKeptData(path),
+  );
   const ofOthers =
     found.length === 0 ? [] : await Promise.all((await listOtherEtcdData(host, etcd)).map(read));
   const nested = found.length === 0 ? [] : await listNestedPlaces(host, dataDirectory);

@@ -36,7 +36,8 @@ export type FileDetails =
       readonly flag: string;
       readonly path: string;
     }
-  | { readonly kind: 'denied-parent' | 'denied-creation'; readonly user: string }
+  | { readonly kind: 'denied-parent'; readonly user: string }
+  | { readonly kind: 'denied-creation'; readonly user: string; readonly path: string }
   | ManifestCopies
   | DeniedData
   | SandboxFault;

@@ -18,7 +18,8 @@ interface EtcdUser {
   /** As the unit or manifest names it. */
   readonly name: string;
   readonly uid: number;
-  readonly gids: readonly number[];
+  /** `unknown` for a container, whose image has the groups. Only what no group would allow counts as denied then. */
+  readonly gids: readonly number[] | 'unknown';
 }
 
 /** The bits of a file mode. `enter` is the execute bit of a directory. */
@@ -35,7 +36,10 @@ export interface Denial {
 /** @returns undefined when modes do not limit etcd, and a text when its user is not known */
 export async function findEtcdUser(member: Member): Promise<EtcdUser | string | undefined> {
   const { host, etcd, launch, isManaged } = member;
-  const { user: name } = etcd;
+  const { user: name, container } = etcd;
+  if (name === undefined && container?.uid && container.state !== 'running') {
+    return { name: String(container.uid), uid: container.uid, gids: 'unknown' };
+  }
   if (name === undefined || name === 'root' || name === '0' || isManaged) {
     return undefined;
   }
@@ -90,6 +94,9 @@ export async function findDenial(
 
 /** The runtime mounts a volume as root, so the directories above it do not matter. */
 async function listParents(member: Member, path: string): Promise<readonly string[]> {
+  if (member.etcd.installation.kind === 'container') {
+    return [];
+  }
   const parents = listAncestors(path).slice(1, -1).toReversed();
   const volumes = member.launch?.mounts?.flatMap(({ outside }) => outside ?? []);
   const tops = volumes && (await resolvePaths(member, volumes));
@@ -106,6 +113,9 @@ async function isAllowed(
   const hasBits = (shift: number): boolean => ((stats.mode >> shift) & needed) === needed;
   if (stats.uid === user.uid) {
     return hasBits(6);
+  }
+  if (user.gids === 'unknown') {
+    return hasBits(3) || hasBits(0);
   }
   if (user.gids.includes(stats.gid)) {
     return hasBits(3);
@@ -262,6 +272,6 @@ async function checkCreation(member: Member, user: EtcdUser, data: string): Prom
           `${data} does not exist, and ${await describeDenial(member, denial)}`,
           describeUser(member, user),
         ],
-        details: { kind: 'denied-creation', user: user.name },
+        details: { kind: 'denied-creation', user: user.name, path: data },
       });
 }

@@ -41,8 +41,13 @@ export const fileCorrections: CorrectionTable<FileDetails> = {
   'denied-data': correctOwner,
   'denied-parent': ({ user }) =>
     message`let ${user} enter that directory, for example with ${hostCommand('chmod', 'o+x')}, if that is safe for the other files in it`,
-  'denied-creation': ({ user }) =>
-    `if the member should have data, find it first. If it is new, create the directory for ${user}`,
+  'denied-creation': ({ user, path }, etcd) => {
+    const next = `if the member should have data, find it first. If it is new, create the directory for ${user}`;
+    // A restart policy starts etcd on the empty directory at once, so the command stays in the sentence with its condition.
+    return etcd?.container === undefined
+      ? next
+      : message`${next}: ${hostCommand('install', '-d', '-m', '700', '-o', user, path)}`;
+  },
   sandbox: (fault, etcd) => joinAdvice(etcd && suggestDirectories(fault, etcd), suggestDropIn(fault)),
 };
 

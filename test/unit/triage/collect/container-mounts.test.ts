@@ -1,0 +1,60 @@
+/** A Compose file had a named volume, and now has a bind mount that Docker has created for root. */
+
+import assert from 'node:assert/strict';
+import { chmod, mkdir } from 'node:fs/promises';
+import type { TestContext } from 'node:test';
+import { listLocalMembers } from '../../../../source/etcd/connect/discovery/running/local-clusters.js';
+import { machineHostFiles } from '../../../../source/host/host-files.js';
+import { findValue } from '../../../../source/host/probe-result.js';
+import { checkOwner } from '../../../../source/triage/collect/configuration/files/permissions.js';
+import { isResult, readMember } from '../../../../source/triage/collect/configuration/member.js';
+import { surveyData } from '../../../../source/triage/collect/data-directories/newer-data.js';
+import { describeDocker } from '../../../support/hosts/instances.js';
+import { writeDatabase } from '../../../support/hosts/mirror-pods.js';
+import { tree } from '../../../support/hosts/searching.js';
+import { test } from '../../../support/untimed-test.js';
+
+async function createHost(t: TestContext) {
+  const { root, write } = await tree(t);
+  const Labels = { 'com.docker.compose.project': 'app', 'com.docker.compose.service': 'etcd' };
+  await write({
+    ...describeDocker('etcd', ['--data-dir=/etcd/data'], {
+      Config: { Image: 'etcd', User: '61001', Labels },
+      MountPoints: { '/etcd': { Source: '/srv/app/etcd_data' } },
+    }),
+    '/srv/app/etcd_data/.keep': '',
+    '/proc/1/stat': '',
+  });
+  const host = machineHostFiles(root);
+  const [etcd = assert.fail()] = await listLocalMembers(host);
+  return { root, host, etcd };
+}
+
+test('the user of a container cannot create its data directory unless some group or everybody may write there', async (t) => {
+  const { root, host, etcd } = await createHost(t);
+  const check = async (mode: number) => {
+    await chmod(`${root}/srv/app/etcd_data`, mode);
+    const results = await checkOwner(await readMember(host, etcd, Date.now()));
+    return results.filter(isResult).map((result) => (typeof result === 'string' ? result : result.details));
+  };
+  // The runtime mounts the directory as root, so the directories above it do not matter.
+  await chmod(`${root}/srv/app`, 0o700);
+  assert.deepEqual(await check(0o755), [
+    { kind: 'denied-creation', user: '61001', path: '/srv/app/etcd_data/data' },
+  ]);
+  assert.deepEqual(await check(0o775), []);
+});
+
+test('data in an unused volume of the same Compose project is found', async (t) => {
+  const { root, host, etcd } = await createHost(t);
+  const locate = (volume: string) => `/var/lib/docker/volumes/${volume}/_data/data`;
+  for (const volume of ['app_etcd_data', 'blog_etcd_data']) {
+    await mkdir(`${root}${locate(volume)}/member/snap`, { recursive: true });
+    const pair = { key: Buffer.from('k'), value: Buffer.from('v') };
+    await writeDatabase(`${root}${locate(volume)}/member/snap/db`, [pair, pair]);
+  }
+  assert.deepEqual(
+    findValue(await surveyData(host, etcd))?.newer.map(({ path }) => path),
+    [locate('app_etcd_data')],
+  );
+});
