@@ -13,13 +13,13 @@ import { readUnitActivity } from '../../../host/units.js';
 import { hostCommand, onExamined, onOtherHost, type TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { findDownMember } from '../../../triage/evidence/host/down-member.js';
-import { findHostEtcd, findLocal, findMemberOnHost } from '../../../triage/evidence/host/own-member.js';
+import { findHostEtcd, findLocal, findMemberOnHost, findServingOnHost } from '../../../triage/evidence/host/own-member.js';
 import { nameOwn } from '../../../triage/evidence/host/shared-host.js';
 import type { StartCause } from '../../../triage/evidence/start/cause.js';
 import type { CauseId } from '../../../triage/evidence/start/cause-ids.js';
 import type { Finding } from '../../../triage/result/finding.js';
 import { findMountFault } from '../../../triage/single-rules.js';
-import { selectOwnMember } from '../local-members.js';
+import { listOtherViews, nameOwnMember, selectOwnMember } from '../local-members.js';
 import { type Condition, type Refusal, type RemedyContext, type RemedyStep, refuse } from '../remedy.js';
 
 /** Undefined unless this host has a member whose data directory is known and may be written, and that `repair` can stop and start. */
@@ -60,8 +60,20 @@ export function refuseOtherFault(evidence: ClusterEvidence, etcd: HostEtcd): Ref
     // The log keeps a corrected fault until the next start, which needs the new data.
     .filter(({ isUnconfirmed }) => !isUnconfirmed)
     .filter((cause) => ['host', 'configuration'].includes(cause.concerns) && isLastingCause(cause));
+  // The next start of such a neighbour would remove the member again.
+  const neighbour = listOtherViews(evidence).find(
+    (view) => findServingOnHost(view) && findLocal(view)?.etcd?.forceNewClusterIn,
+  );
+  if (neighbour !== undefined) {
+    return refuse(
+      `the data is not replaced while force-new-cluster is set for ${nameOwnMember(neighbour)}, because its next start removes all other members`,
+      'Here: see how to remove that setting, then run the same repair again',
+      [onExamined('triage', '--all')],
+    );
+  }
   const forced =
-    etcd.forceNewClusterIn && safeText(`force-new-cluster is set in ${etcd.forceNewClusterIn.join(', ')}`);
+    etcd.forceNewClusterIn &&
+    safeText(`force-new-cluster is set in ${etcd.forceNewClusterIn.join(', ') || 'its configuration'}`);
   const title = (findMountFault(evidence) ?? fault)?.title ?? forced;
   return title === undefined
     ? undefined

@@ -41,7 +41,11 @@ async function isForced({ installation, settings }: HostEtcd, host: HostFiles): 
   const { rancherProgram } = distributionOf(installation);
   const flags = rancherProgram && (await ignoreUnreadable(readRancherFlags(host, rancherProgram)));
   const passed = flags?.listValues('etcd-arg').map((text) => text.replace(/^-*/u, '--'));
-  const value = (passed === undefined ? settings : settingsFromArguments(passed))?.get(flag);
+  return hasForcingFlag(passed === undefined ? settings : settingsFromArguments(passed));
+}
+
+export function hasForcingFlag(settings: HostEtcd['settings']): boolean {
+  const value = settings?.get(flag);
   // The spellings of false in Go's flags and in YAML 1.1.
   return value !== undefined && !/^(?:|0|f|false|n|no|off)$/iu.test(value);
 }

@@ -190,7 +190,7 @@ function judgeForcedCluster(evidence: ClusterEvidence): Verdict<Code> | undefine
     evidence: `it is set in ${files}`,
     next:
       distributionOf(etcd.installation).forcedClusterAdvice ??
-      message`remove it from ${files} before etcd starts again${isInUnit ? message`, then reload the units: ${hostCommand('systemctl', 'daemon-reload')}` : ''}`,
+      message`remove ${etcd.container ? setting('force-new-cluster') : 'it'} from ${files} before etcd starts again${isInUnit ? message`, then reload the units: ${hostCommand('systemctl', 'daemon-reload')}` : ''}`,
   };
 }
 

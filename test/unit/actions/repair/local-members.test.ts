@@ -18,6 +18,8 @@ import { keyOf } from '../../../../source/etcd/distributions/installation.js';
 import { supervisorOf } from '../../../../source/etcd/distributions/registry.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { nextText } from '../../../../source/triage/result/finding.js';
 import { needsRepairAdvice } from '../../../../source/triage/result/repair-advice.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { describeDocker } from '../../../support/hosts/instances.js';
@@ -309,4 +311,17 @@ test('triage offers a repair for a cluster that endpoints have chosen among seve
   assert.equal(needsRepairAdvice(diagnoseEvidence({ ...evidence, installations })), true);
   const remote = { ...evidence, host: undefined, installations: [] };
   assert.equal(needsRepairAdvice(diagnoseEvidence(remote)), false);
+});
+
+test('no member joins a local member whose container has force-new-cluster', async () => {
+  const plain = composeHost({}, {}, wiped);
+  const installations = plain.installations?.map(({ etcd, ...local }, at) => ({
+    ...local,
+    etcd: etcd && at === 0 ? { ...etcd, forceNewClusterIn: [] } : etcd,
+  }));
+  const evidence = { ...plain, installations };
+  const { proposal } = await chooseRemedy(diagnose(evidence));
+  assert.ok(proposal === undefined || 'reason' in proposal, JSON.stringify(proposal));
+  const finding = diagnoseEvidence(evidence).findings.find(({ code }) => code === 'force-new-cluster-set');
+  assert.match(nextText(finding ?? assert.fail(), noCommandFlags), /service m1 of \/srv\/app\/compose\.yaml/u);
 });

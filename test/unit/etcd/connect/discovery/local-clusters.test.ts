@@ -223,6 +223,17 @@ test('data in the writable layer is the data directory only of a container witho
   );
 });
 
+test('force-new-cluster is found in the command of a container', async (t) => {
+  const host = await tree(t);
+  const flags = ['--force-new-cluster', '--force-new-cluster=false', '--debug'];
+  await addProject(host, { name: 'shop', args: (n) => flags.slice(n - 1, n) });
+  const members = await findLocalCluster(machineHostFiles(host.root), containerKey('shop', 1));
+  assert.deepEqual(
+    members.map(({ forceNewClusterIn }) => forceNewClusterIn !== undefined),
+    [true, false, false],
+  );
+});
+
 test('equal member lists are no cluster if the peer URLs lead elsewhere', async (t) => {
   const host = await tree(t);
   await addProject(host, { name: 'shop', states: ['running', 'running'], hasLabels: false });
