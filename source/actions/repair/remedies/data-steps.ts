@@ -13,7 +13,12 @@ import { readUnitActivity } from '../../../host/units.js';
 import { hostCommand, onExamined, onOtherHost, type TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { findDownMember } from '../../../triage/evidence/host/down-member.js';
-import { findHostEtcd, findLocal, findMemberOnHost, findServingOnHost } from '../../../triage/evidence/host/own-member.js';
+import {
+  findHostEtcd,
+  findLocal,
+  findMemberOnHost,
+  findServingOnHost,
+} from '../../../triage/evidence/host/own-member.js';
 import { nameOwn } from '../../../triage/evidence/host/shared-host.js';
 import type { StartCause } from '../../../triage/evidence/start/cause.js';
 import type { CauseId } from '../../../triage/evidence/start/cause-ids.js';

@@ -10,8 +10,12 @@ const findScope = oncePerRun(() => ({ containers: [] as readonly string[] }));
 
 /** @param members the local members of the cluster that this run is connected to */
 export function setMemoryScope(members: readonly HostEtcd[]): void {
-  findScope().containers = members.filter(({ container }) => container?.hasOwnNetwork).map(keyOf);
+  findScope().containers = members.filter(({ container }) => container?.hasOwnNetwork).map(nameInScope);
 }
+
+/** With `container_name`, a later Compose project can have containers of the same names. */
+const nameInScope = (etcd: HostEtcd): string =>
+  [keyOf(etcd), etcd.container?.compose?.project].filter(Boolean).join(' of ');
 
 /** Empty unless the connected cluster has local containers with a network of their own. */
 export const listScopeContainers = (): readonly string[] => findScope().containers;

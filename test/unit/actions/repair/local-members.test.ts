@@ -17,8 +17,8 @@ import { findSourceView, listWays } from '../../../../source/actions/repair/ways
 import { keyOf } from '../../../../source/etcd/distributions/installation.js';
 import { supervisorOf } from '../../../../source/etcd/distributions/registry.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
-import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
 import { needsRepairAdvice } from '../../../../source/triage/result/repair-advice.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
@@ -323,5 +323,8 @@ test('no member joins a local member whose container has force-new-cluster', asy
   const { proposal } = await chooseRemedy(diagnose(evidence));
   assert.ok(proposal === undefined || 'reason' in proposal, JSON.stringify(proposal));
   const finding = diagnoseEvidence(evidence).findings.find(({ code }) => code === 'force-new-cluster-set');
-  assert.match(nextText(finding ?? assert.fail(), noCommandFlags), /service m1 of \/srv\/app\/compose\.yaml/u);
+  assert.match(
+    nextText(finding ?? assert.fail(), noCommandFlags),
+    /service m1 of \/srv\/app\/compose\.yaml/u,
+  );
 });
