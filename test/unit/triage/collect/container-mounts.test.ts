@@ -1,4 +1,4 @@
-/** A Compose file had a named volume, and now has a bind mount that Docker has created for root. */
+/** The bind mounts of a stopped container, whose etcd does not run as their owner. */
 
 import assert from 'node:assert/strict';
 import { chmod, mkdir } from 'node:fs/promises';
@@ -6,6 +6,7 @@ import type { TestContext } from 'node:test';
 import { listLocalMembers } from '../../../../source/etcd/connect/discovery/running/local-clusters.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { findValue } from '../../../../source/host/probe-result.js';
+import { checkCertificates } from '../../../../source/triage/collect/configuration/certificates/check-certificates.js';
 import { checkOwner } from '../../../../source/triage/collect/configuration/files/permissions.js';
 import { isResult, readMember } from '../../../../source/triage/collect/configuration/member.js';
 import { surveyData } from '../../../../source/triage/collect/data-directories/newer-data.js';
@@ -14,15 +15,19 @@ import { writeDatabase } from '../../../support/hosts/mirror-pods.js';
 import { tree } from '../../../support/hosts/searching.js';
 import { test } from '../../../support/untimed-test.js';
 
-async function createHost(t: TestContext) {
+async function createHost(t: TestContext, ...args: readonly string[]) {
   const { root, write } = await tree(t);
   const Labels = { 'com.docker.compose.project': 'app', 'com.docker.compose.service': 'etcd' };
   await write({
-    ...describeDocker('etcd', ['--data-dir=/etcd/data'], {
+    ...describeDocker('etcd', ['--data-dir=/etcd/data', ...args], {
       Config: { Image: 'etcd', User: '61001', Labels },
-      MountPoints: { '/etcd': { Source: '/srv/app/etcd_data' } },
+      MountPoints: {
+        '/etcd': { Source: '/srv/app/etcd_data' },
+        '/etc/ssl/certs': { Source: '/srv/app/tls' },
+      },
     }),
     '/srv/app/etcd_data/.keep': '',
+    '/srv/app/tls/etcd.pem': '',
     '/proc/1/stat': '',
   });
   const host = machineHostFiles(root);
@@ -57,4 +62,12 @@ test('data in an unused volume of the same Compose project is found', async (t) 
     findValue(await surveyData(host, etcd))?.newer.map(({ path }) => path),
     [locate('app_etcd_data')],
   );
+});
+
+test('a certificate that is mounted over the certificates of the image is checked for the user of the container', async (t) => {
+  const files = ['--cert-file=/etc/ssl/certs/etcd.pem', '--key-file=/etc/ssl/certs/etcd.pem'];
+  const { root, host, etcd } = await createHost(t, '--listen-client-urls=https://0.0.0.0:2379', ...files);
+  await chmod(`${root}/srv/app/tls/etcd.pem`, 0o600);
+  const [first] = (await checkCertificates(await readMember(host, etcd, Date.now()))).filter(isResult);
+  assert.equal(typeof first === 'object' && first.title, '61001 may not read /srv/app/tls/etcd.pem');
 });

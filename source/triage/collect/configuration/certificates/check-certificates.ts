@@ -160,7 +160,10 @@ async function readTlsFile(member: Member, flag: string): Promise<TlsFile | Resu
   if (
     !path.startsWith('/') ||
     (volume !== undefined && volume.outside === undefined) ||
-    (launch?.image !== undefined && inside.startsWith('/etc/ssl/certs/'))
+    // The path of a container's file is known only if a volume has it.
+    (launch?.image !== undefined &&
+      member.etcd.installation.kind !== 'container' &&
+      inside.startsWith('/etc/ssl/certs/'))
   ) {
     return `--${flag}: ${inside} is not known to be a file of the host`;
   }
