@@ -30,12 +30,17 @@ export const readUnitActivity = oncePerHost(async (host, unit: string): Promise<
   );
 });
 
-/** True if systemd runs, and no other unit starts this unit at the next boot. */
-export async function isUnitDisabled(host: HostFiles, unit: string): Promise<boolean> {
+/** True if another unit starts this unit at the next boot. */
+export async function isUnitEnabled(host: HostFiles, unit: string): Promise<boolean> {
   // A link below /run is gone after a boot.
   const lasting = unitDirectories.filter((at) => !at.startsWith('/run/'));
   const links = lasting.map(async (at) =>
     (await listNames(host, at, /\.(?:wants|requires)$/u)).map((name) => `${at}/${name}/${unit}.service`),
   );
-  return !(await hasAny(host, (await Promise.all(links)).flat())) && host.exists('/run/systemd/system');
+  return hasAny(host, (await Promise.all(links)).flat());
+}
+
+/** True if systemd runs, and the unit is not enabled. */
+export async function isUnitDisabled(host: HostFiles, unit: string): Promise<boolean> {
+  return !(await isUnitEnabled(host, unit)) && host.exists('/run/systemd/system');
 }

@@ -11,7 +11,7 @@ import {
 import type { Variables } from '../../../../host/shell-words.js';
 import { parseEnvironmentFile, type Reader } from '../../../../host/systemd/environment-file.js';
 import { listUnitFiles } from '../../../../host/systemd/read-unit.js';
-import { readUnitActivity } from '../../../../host/units.js';
+import { isUnitEnabled, readUnitActivity } from '../../../../host/units.js';
 import { ConnectionError } from '../../connection-error.js';
 import { readNamedFile } from '../../pem-files.js';
 import type { Candidate, DiscoveryPlace } from '../candidate.js';
@@ -99,9 +99,12 @@ async function readUnit(host: HostFiles): Promise<Configured | undefined> {
   const configured = (
     await Promise.all(others.map((each) => ignoreUnreadable(describeUnit(host, each))))
   ).filter((each) => each !== undefined && isConfigured(each.settings));
-  return configured.length > 1 && !(await readUnitActivity(host, found.unit))?.isActive
-    ? configured[0]
-    : first;
+  return configured.length > 1 && !(await isInUse(host, found.unit)) ? configured[0] : first;
+}
+
+/** An enabled unit counts also while it is stopped, or the member of this host would change in the middle of its repair. */
+async function isInUse(host: HostFiles, unit: string): Promise<boolean> {
+  return (await readUnitActivity(host, unit))?.isActive === true || (await isUnitEnabled(host, unit));
 }
 
 /** @throws ConnectionError */

@@ -421,6 +421,21 @@ test('the instances of a template are one cluster, with a stopped instance that 
   assert.equal(await findRoute(resolved, '127.0.0.1', 32379), 'ECONNREFUSED');
 });
 
+test("a package's enabled unit stays this host's member when it is stopped next to another cluster", async (t) => {
+  const describeUnit = (n: number) =>
+    `[Service]\nExecStart=/usr/bin/etcd ${listFlags(n, 'host-network').join(' ')}\n`;
+  const files = {
+    '/lib/systemd/system/etcd.service': '[Service]\nExecStart=/usr/bin/etcd --data-dir /var/lib/etcd\n',
+    '/etc/systemd/system/multi-user.target.wants/etcd.service': '',
+    '/var/lib/etcd/member/snap/db': '',
+    ...Object.fromEntries(numbers.map((n) => [`/etc/systemd/system/etcd${n}.service`, describeUnit(n)])),
+  };
+  for (const running of ['etcd', 'etcd1']) {
+    const host = await tree(t, { ...files, [`/run/systemd/units/invocation:${running}.service`]: '' });
+    assert.equal((await findMember(machineHostFiles(host.root)))?.dataDirectory, '/var/lib/etcd', running);
+  }
+});
+
 test('the units of two clusters stay apart, and the first is used', async (t) => {
   const describeUnit = (port: number) =>
     `[Service]\nExecStart=/usr/bin/etcd --name m1 --listen-client-urls http://127.0.0.1:${port} --listen-peer-urls http://127.0.0.1:${port + 1} --initial-cluster m1=http://127.0.0.1:${port + 1},m2=http://192.0.2.2:${port + 1}\n`;
