@@ -7,7 +7,7 @@ import { selectKey } from '../edit/selection.js';
 import { refuseWrite, type WritePlanResult } from '../edit/write-plan.js';
 import { listLoggedRuns } from './earlier-runs.js';
 import { EndedLeases } from './ended-leases.js';
-import { findLastChange } from './own-undos.js';
+import { listStandingEvents } from './own-undos.js';
 import { countSelected, type KeysPorts } from './read-keys.js';
 
 /**
@@ -35,7 +35,8 @@ export async function checkStillDeleted(
   };
   const trail = await replay(deletedAt ?? revision, revision);
   const ended = await new EndedLeases(ports).select(trail.events.map(({ state }) => state?.lease ?? 0n));
-  if (findLastChange(trail, listLoggedRuns(await ports.readAuditLog(), plan.clusterId), ended) >= 0) {
+  const runs = listLoggedRuns(await ports.readAuditLog(), plan.clusterId);
+  if (listStandingEvents(trail, runs, ended).length > 0) {
     return refuseWrite(
       message`the key was created and deleted again since that deletion, so it is left as it is; see ${createKeysCommand('history', [key])}`,
     );

@@ -59,10 +59,10 @@ export function findLoggedRuns(
   const runs = new Map<number, LoggedRun>();
   const lines = new Map<number, readonly Entry[]>();
   for (const entry of listRunEntries(log, clusterId)) {
-    const read = (name: string) => readNumber(entry, name);
-    const isDone = isFinished(entry);
-    const [revision = 0, undone] = [read('planned_revision'), runs.get(read('undone_revision') ?? 0)];
-    if (undone !== undefined && isDone) {
+    const revision = readNumber(entry, 'planned_revision') ?? 0;
+    const undoneRevision = readNumber(entry, 'undone_revision');
+    const undone = undoneRevision === undefined ? undefined : runs.get(undoneRevision);
+    if (undone !== undefined && isFinished(entry)) {
       runs.set(undone.revision, { ...undone, isOpen: false });
     } else if (identityFields.every((name) => entry[name] === identity[name])) {
       lines.set(revision, [...(lines.get(revision) ?? []), entry]);
@@ -107,26 +107,33 @@ const readNumber = (entry: Entry | undefined, name: string): number | undefined 
 /** The most changes that a transaction had before 0.5.0. */
 const batchKeysMax = 100;
 
-/** Returns undefined unless the line proves all revisions of its run. */
-function readWrites(end: Entry): readonly RevisionRange[] | undefined {
-  const [applied, revision] = [readNumber(end, 'applied'), readNumber(end, 'revision')];
-  if (applied === undefined || applied === 0) {
-    return applied === 0 ? [] : undefined;
+/** Returns all revisions of a run, if the audit line of its end proves them. */
+function readWrites(end: Entry): readonly RevisionRange[] | 'unknown' {
+  const applied = readNumber(end, 'applied');
+  // The run has lost a response.
+  if (applied === undefined) {
+    return 'unknown';
   }
-  return revision === undefined
-    ? (parseRevisions(end['revisions']) ?? inferWrites(end, applied))
-    : [[revision, revision]];
+  if (applied === 0) {
+    return [];
+  }
+  // The write of a single key has `revision`, and a change of many keys has `revisions`.
+  const revision = readNumber(end, 'revision');
+  if (revision !== undefined) {
+    return [[revision, revision]];
+  }
+  return parseRevisions(end['revisions']) ?? inferWrites(end, applied);
 }
 
 /** Before 0.5.0 a line had only the last revision. That is enough if the run has needed each revision since its plan. */
-function inferWrites(end: Entry, applied: number): readonly RevisionRange[] | undefined {
+function inferWrites(end: Entry, applied: number): readonly RevisionRange[] | 'unknown' {
   const [planned = 0, last = 0] = [readNumber(end, 'planned_revision'), readNumber(end, 'last_revision')];
   // A later release leaves out revisions that are too many, and has larger transactions. Only its undo has no proof.
   const mayBeLater = 'proof' in end || ('undone_revision' in end && last - planned > 2 * rangesMax);
   if (!mayBeLater && last - planned === Math.ceil(applied / batchKeysMax)) {
     return [[planned + 1, last]];
   }
-  return applied === 1 && end['planned'] === 1 ? [[last, last]] : undefined;
+  return applied === 1 && end['planned'] === 1 ? [[last, last]] : 'unknown';
 }
 
 /** Two operators may plan the same change at one revision. Their runs then share an undo. */
@@ -138,13 +145,15 @@ function joinRuns(revision: number, lines: readonly Entry[]): LoggedRun {
   } = Object.groupBy(lines, ({ action }) => (action === 'confirm' || action === 'batch' ? action : 'ends'));
   const list = (name: string) =>
     ends.map((entry) => entry[name]).filter((value) => typeof value === 'number');
-  const isKnown = list('applied').length >= Math.max(1, ends.length, confirm.length);
+  // A run that was killed has no end, and a run that has lost a response has no count.
+  const haveAllEnded = ends.length > 0 && ends.length >= confirm.length;
+  const isKnown = haveAllEnded && list('applied').length === ends.length;
   const writes = ends.map(readWrites);
-  const isComplete = isKnown && writes.every((each) => each !== undefined);
+  const isComplete = isKnown && !writes.includes('unknown');
   const printedProof = lines.map((entry) => entry['proof']).findLast((text) => typeof text === 'string');
   const printed = parseProof(printedProof ?? '');
   const batches = joinRevisions(batch.flatMap((entry) => readNumber(entry, 'revision') ?? []));
-  const known = [...writes.flatMap((each) => each ?? []), ...(isComplete ? [] : batches)];
+  const known = [...writes.filter((each) => each !== 'unknown').flat(), ...(isComplete ? [] : batches)];
   return {
     revision,
     lastRevision: isKnown ? Math.max(revision, ...list('last_revision')) : undefined,

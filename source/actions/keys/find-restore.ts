@@ -20,7 +20,7 @@ export interface RestoreFacts {
 
 /** Returns a clause that says what shows a restore to before the change. A restart or an election shows none. */
 export function findRestore(facts: RestoreFacts): string | undefined {
-  const { planned, proof, revision, statuses, otherClusterId, isCompacted } = facts;
+  const { planned, proof, revision, otherClusterId } = facts;
   const last = proof.writes.at(-1)?.[1] ?? planned;
   if (revision < last) {
     return `the cluster is at rev ${formatNumber(revision)}, before rev ${formatNumber(last)}`;
@@ -31,17 +31,34 @@ export function findRestore(facts: RestoreFacts): string | undefined {
       ? `the cluster was rescued from rev ${formatNumber(rescued)}, before rev ${formatNumber(last)}`
       : undefined;
   }
-  const current = statuses.filter((status) => status.revision >= last && status.raftIndex > 0);
-  const { raft, writes } = proof;
-  if (raft === undefined || current.length === 0) {
-    return undefined;
+  return judgeRaftLog(facts, last) === 'new-log'
+    ? "the cluster's Raft log has begun again since the change"
+    : undefined;
+}
+
+/**
+ * A restore begins a new Raft log, so the members' terms and indexes are then too low for the log of the change.
+ * @param last the last revision of the change
+ */
+function judgeRaftLog(
+  { proof: { raft, writes }, statuses, isCompacted }: RestoreFacts,
+  last: number,
+): 'unknown' | 'same-log' | 'backup-has-change' | 'new-log' {
+  const upToDate = statuses.filter((status) => status.revision >= last && status.raftIndex > 0);
+  if (raft === undefined || upToDate.length === 0) {
+    return 'unknown';
   }
-  // Each revision needs a Raft entry, and a restore begins a new Raft log.
-  const countEntries = (upTo: number) => (writes[0] === undefined ? 0 : upTo - writes[0][0] + 1);
-  const isSameLog = current.some(
-    (status) => status.term >= raft.term && status.raftIndex >= raft.index + countEntries(status.revision),
-  );
-  // The new log is too short to have made the change's revisions again, so they come from the backup.
-  const isInBackup = !isCompacted && current.some((status) => status.revision - status.raftIndex >= last);
-  return isSameLog || isInBackup ? undefined : "the cluster's Raft log has begun again since the change";
+  // The old log has grown by at least one entry for each revision, from the change's first write on.
+  const first = writes[0]?.[0];
+  const findIndexMin = (revision: number) =>
+    first === undefined ? raft.index : raft.index + (revision - first + 1);
+  if (
+    upToDate.some(({ term, raftIndex, revision }) => term >= raft.term && raftIndex >= findIndexMin(revision))
+  ) {
+    return 'same-log';
+  }
+  // A new log that is too short to have made the change's revisions must have got them from the backup.
+  const isLogTooShort = upToDate.some(({ revision, raftIndex }) => revision - raftIndex >= last);
+  // A revision bump makes the log look short too, and always compacts the plan's revision.
+  return isLogTooShort && !isCompacted ? 'backup-has-change' : 'new-log';
 }

@@ -31,41 +31,43 @@ export interface UndoneRun {
   readonly endedLeases: EndedLeases;
 }
 
+/** Decides whether the undo sets the keys of one planned change back. A move has two keys, and any other change one. */
 async function invert(
   { put, source }: KeyChange,
   courses: readonly KeyCourse[],
   run: UndoneRun,
 ): Promise<Inversion> {
-  const looksApplied =
-    courses.every(({ key, after }) => hasValue(after, key === put?.key ? put.value : undefined)) &&
-    courses.some(({ before, after }) => !isSameContent(before, after));
   const written = courses.filter(({ before, after }) => before?.modRevision !== after?.modRevision);
-  const differing = written.filter(({ before, now }) => !isSameContent(before, now));
-  const inversion = { source, courses, reverted: [] };
-  const [first] = differing;
-  if (first === undefined) {
-    return inversion;
+  const differing = written.find(({ before, now }) => !isSameContent(before, now));
+  const noUndo = { source, courses, reverted: [] };
+  // No key was written during the run, or each written key is as before again.
+  if (differing === undefined) {
+    return noUndo;
   }
-  if (!looksApplied) {
-    return { ...inversion, kept: { key: first.key, verdict: 'foreign' } };
+  const hasPlannedResult = courses.every(({ key, after }) =>
+    hasValue(after, key === put?.key ? put.value : undefined),
+  );
+  const hasChangedContent = courses.some(({ before, after }) => !isSameContent(before, after));
+  // The keys do not show the planned change, so another client has made the difference.
+  if (!hasPlannedResult || !hasChangedContent) {
+    return { ...noUndo, kept: { key: differing.key, verdict: 'foreign' } };
   }
   // The target of a move counts even if it is as before: another client may have deleted it to finish a job.
   for (const course of written) {
     const verdict = await judgeKey(course, run);
     if (verdict !== 'untouched') {
-      return { ...inversion, kept: { key: course.key, verdict } };
+      return { ...noUndo, kept: { key: course.key, verdict } };
     }
   }
   // Such a target is written again. That tells the undo of an earlier change that this key's move was taken back.
-  return { ...inversion, reverted: written };
+  return { source, courses, reverted: written };
 }
 
 async function judgeKey(course: KeyCourse, { later, endedLeases }: UndoneRun): Promise<KeyVerdict> {
   const { after, now } = course;
   // A key that has expired with the lease that the run gave it was not deleted by another client.
-  const isAsLeft =
-    isSameContent(after, now) || (now === undefined && (await endedLeases.has(after?.lease ?? 0n)));
-  return isAsLeft ? later.judge(course, endedLeases) : 'foreign';
+  const hasExpired = after !== undefined && now === undefined && (await endedLeases.has(after.lease));
+  return hasExpired || isSameContent(after, now) ? later.judge(course, endedLeases) : 'foreign';
 }
 
 const listKeys = ({ put, remove }: KeyChange): readonly ByteString[] =>

@@ -124,9 +124,14 @@ export function buildBatch(
 
 /** True if the keys are as the change wants them, also when an earlier attempt lost its response. */
 export function isApplied(change: KeyChange, response: TxnResponse | undefined): boolean {
-  if (response === undefined || response.succeeded) {
-    return response !== undefined;
+  // The change was not sent.
+  if (response === undefined) {
+    return false;
   }
+  if (response.succeeded) {
+    return true;
+  }
+  // A guard has failed, so the responses show the keys as they are.
   const { responses } = response;
   return (
     listPuts(change).every((put, index) => isSameContent(responses[index]?.responseRange?.kvs[0], put)) &&

@@ -2,7 +2,7 @@
 
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import { type ReplayedKeys, replayKeys } from '../../keyspace/history/replay-keys.js';
+import { type KeyEvent, type ReplayedKeys, replayKeys } from '../../keyspace/history/replay-keys.js';
 import type { KeyRanges } from '../../keyspace/history/replay-revisions.js';
 import { hasRevision } from '../plans/revision-ranges.js';
 import type { UndoProof } from '../plans/undo-proof.js';
@@ -10,7 +10,7 @@ import { hasSeal, sealedChangesMin } from './batch-seal.js';
 import type { LoggedRun } from './earlier-runs.js';
 import type { EndedLeases } from './ended-leases.js';
 import { isSameContent } from './key-change.js';
-import { findLastChange, getState, type KeyTrail } from './own-undos.js';
+import { getStateBefore, type KeyTrail, listStandingEvents } from './own-undos.js';
 
 /** Revisions, or the states of one key at them: before a run, after it, and now. */
 export interface Moments<T> {
@@ -23,7 +23,10 @@ export interface KeyCourse extends Moments<KeyValue | undefined> {
   readonly key: ByteString;
 }
 
-/** A key is `foreign` if another client has changed it, and `unproven` if that cannot be ruled out. */
+/**
+ * An undo restores only an `untouched` key, which no client but the run has changed. A key is `foreign` if another
+ * client has changed it, and `unproven` if that cannot be ruled out.
+ */
 export type KeyVerdict = 'untouched' | 'foreign' | 'unproven';
 
 interface Subject {
@@ -51,7 +54,7 @@ export class LaterChanges {
   doubt: string | undefined;
   readonly #ports: Parameters<typeof replayKeys>[0];
   readonly #subject: Subject;
-  /** True if no other client has written between the run's first and last revision, so that this part needs no replay. */
+  /** True if the run's revisions are one range without a gap. No other client has written during such a run. */
   readonly #isUninterrupted: boolean;
   #replay: Promise<Replay> | undefined;
 
@@ -67,6 +70,7 @@ export class LaterChanges {
    */
   async judge(course: KeyCourse, leases: EndedLeases): Promise<KeyVerdict> {
     const { proof, revisions } = this.#subject;
+    // The content is right, but the key was written at a revision that is not the run's.
     if (proof.isComplete && course.after && !hasRevision(proof.writes, course.after.modRevision)) {
       return 'foreign';
     }
@@ -80,43 +84,75 @@ export class LaterChanges {
       start: { revision: revisions[start], state: course[start] },
       events: all.get(course.key) ?? [],
     };
-    const last = await this.#findLastChange(trail, course, leases);
-    const verdict = this.#judgeTrail(trail, last, seals);
-    if (lack !== undefined && (verdict !== 'foreign' || trail.events.length === 0)) {
+    const standing = await this.#listStandingEvents(trail, course, leases);
+    const verdict = this.#judgeTrail(trail, standing, seals);
+    // Another client's event counts even if the replay lacks further events. Every other verdict needs all events.
+    if (verdict === 'foreign' && trail.events.length > 0) {
+      return 'foreign';
+    }
+    if (lack !== undefined) {
       return this.#doubt(lack);
     }
     return verdict === 'unproven' ? this.#doubt("nothing tells the change from another client's") : verdict;
   }
 
-  #judgeTrail(trail: KeyTrail, last: number, seals: Seals): KeyVerdict {
+  /** @param standing the events of the trail that were not taken back */
+  #judgeTrail(trail: KeyTrail, standing: readonly KeyEvent[], seals: Seals): KeyVerdict {
     if (this.#isUninterrupted) {
-      return last < 0 ? 'untouched' : 'foreign';
+      // This trail starts after the run, so each standing event is a later change.
+      return standing.length === 0 ? 'untouched' : 'foreign';
     }
-    const { writes, isComplete } = this.#subject.proof;
-    const own = trail.events.findIndex(
-      ({ revision }) => seals.get(revision) === true || hasRevision(writes, revision),
+    const runEvent = trail.events.find(
+      ({ revision }) => seals.get(revision) === true || hasRevision(this.#subject.proof.writes, revision),
     );
-    if (own < 0) {
-      const lacksSeal = seals.get(trail.events[0]?.revision ?? 0) === false;
-      return isComplete || lacksSeal || last > 0 ? 'foreign' : 'unproven';
+    if (runEvent === undefined) {
+      return this.#judgeWithoutRunEvent(trail, standing, seals);
+    }
+    // The key was changed after the run's write, or that write was taken back already.
+    if (runEvent !== standing.at(-1)) {
+      return 'foreign';
     }
     // The undo restores the state before the run, which is outdated if the key was changed before the run reached it.
-    return own === last && isSameContent(getState(trail, own - 1), trail.start.state)
-      ? 'untouched'
-      : 'foreign';
+    return isSameContent(getStateBefore(trail, runEvent), trail.start.state) ? 'untouched' : 'foreign';
   }
 
-  /** Returns the index of the last event that this user has not taken back. The expiry of the run's lease is no change. */
-  async #findLastChange(trail: KeyTrail, { after, now }: KeyCourse, leases: EndedLeases): Promise<number> {
+  /** Neither the proof nor a seal shows that the run has made one of the key's events. */
+  #judgeWithoutRunEvent(
+    { events: [first] }: KeyTrail,
+    standing: readonly KeyEvent[],
+    seals: Seals,
+  ): KeyVerdict {
+    // A complete proof has all revisions of the run.
+    if (this.#subject.proof.isComplete) {
+      return 'foreign';
+    }
+    // A transaction of the run that is large enough for a seal would have the seal.
+    if (first !== undefined && seals.get(first.revision) === false) {
+      return 'foreign';
+    }
+    // The run changes a key only once. A single change may be the run's, or another client's.
+    return standing.length > 1 ? 'foreign' : 'unproven';
+  }
+
+  /** Leaves out the events that this user has taken back, and the expiry of the lease that the run gave the key. */
+  async #listStandingEvents(
+    trail: KeyTrail,
+    { after, now }: KeyCourse,
+    leases: EndedLeases,
+  ): Promise<readonly KeyEvent[]> {
     const { runs } = this.#subject;
-    const ofLaterRuns = trail.events
+    const otherLeases = trail.events
       .map(({ state }) => state?.lease ?? 0n)
       .filter((id) => id !== after?.lease);
-    const ended = await leases.select(ofLaterRuns);
-    const newest = findLastChange(trail, runs, ended);
-    return after !== undefined && now === undefined
-      ? findLastChange({ ...trail, events: trail.events.slice(0, newest) }, runs, ended)
-      : newest;
+    const ended = await leases.select(otherLeases);
+    const standing = listStandingEvents(trail, runs, ended);
+    const hasExpired = after !== undefined && now === undefined;
+    if (!hasExpired) {
+      return standing;
+    }
+    // The key's deletion is the last standing event. If all events cancel out, it is the last event of the trail.
+    const upToDeletion = standing.length > 0 ? standing : trail.events;
+    return listStandingEvents({ ...trail, events: upToDeletion.slice(0, -1) }, runs, ended);
   }
 
   #doubt(reason: string): KeyVerdict {
@@ -124,16 +160,16 @@ export class LaterChanges {
     return this.#subject.allowsUnproven ? 'untouched' : 'unproven';
   }
 
+  /** True if the revisions prove, without a replay, that only the run has changed the key. */
   #hasOnlyOwnChange({ before, now }: KeyCourse): boolean {
     const { proof, revisions } = this.#subject;
-    if (this.#isUninterrupted && revisions.after === revisions.now) {
-      return true;
+    const isLastWriter = now !== undefined && hasRevision(proof.writes, now.modRevision);
+    if (this.#isUninterrupted) {
+      const isClusterUnchanged = revisions.after === revisions.now;
+      return isClusterUnchanged || isLastWriter;
     }
-    return (
-      now !== undefined &&
-      hasRevision(proof.writes, now.modRevision) &&
-      (this.#isUninterrupted || isNextVersion(before, now))
-    );
+    // Another client's write before the run reached the key would have raised the key's version too.
+    return isLastWriter && isNextVersion(before, now);
   }
 
   async #readReplay(): Promise<Replay> {

@@ -10,69 +10,72 @@ export interface KeyTrail {
   readonly events: readonly KeyEvent[];
 }
 
-/** @param index -1 for the start */
-export const getState = ({ start, events }: KeyTrail, index: number): KeyEvent['state'] =>
-  (events[index] ?? start).state;
+const listEventsBefore = ({ events }: KeyTrail, event: KeyEvent): readonly KeyEvent[] =>
+  events.slice(0, events.indexOf(event));
+
+export const getStateBefore = (trail: KeyTrail, event: KeyEvent): KeyEvent['state'] =>
+  (listEventsBefore(trail, event).at(-1) ?? trail.start).state;
 
 /**
- * Returns the index of the last event that no run has taken back, or -1 if there is none.
+ * Returns the events that still count as changes of the key. It drops events from the end of the trail for as long as
+ * they cancel out.
  * @param runs all runs of the audit log
  * @param endedLeases the leases of the trail that have ended
  */
-export function findLastChange(
+export function listStandingEvents(
   trail: KeyTrail,
   runs: readonly LoggedRun[],
   endedLeases: ReadonlySet<bigint>,
-): number {
-  let index = trail.events.length - 1;
-  for (;;) {
-    const earlier = findRestored(trail, index, runs) ?? findBeforeExpiry(trail, index, runs, endedLeases);
-    if (earlier === undefined) {
-      return index;
-    }
-    index = earlier;
+): readonly KeyEvent[] {
+  const firstCancelled = findRevertedEvent(trail, runs) ?? findExpiredCreation(trail, runs, endedLeases);
+  if (firstCancelled === undefined) {
+    return trail.events;
   }
+  return listStandingEvents({ ...trail, events: listEventsBefore(trail, firstCancelled) }, runs, endedLeases);
 }
 
-/** Returns the index of the state that an own run has restored with this event. */
-function findRestored(trail: KeyTrail, index: number, runs: readonly LoggedRun[]): number | undefined {
-  const event = trail.events[index];
-  if (event === undefined) {
+/** If the newest event is this user's undo that has restored the earlier state exactly, returns the first undone event. */
+function findRevertedEvent(trail: KeyTrail, runs: readonly LoggedRun[]): KeyEvent | undefined {
+  const newest = trail.events.at(-1);
+  if (newest === undefined) {
     return undefined;
   }
   return runs
-    .filter((run) => hasWritten(run, event.revision))
-    .map((run) => findFirstUndone(trail, run, runs) - 1)
-    .find((each) => each >= -1 && each < index && isSameContent(getState(trail, each), event.state));
+    .filter((run) => hasWritten(run, newest.revision))
+    .flatMap((run) => findFirstUndone(trail, run, runs) ?? [])
+    .find((undone) => isSameContent(getStateBefore(trail, undone), newest.state));
 }
 
-/** Returns the index of the first event that the run takes back, or -1. */
-function findFirstUndone({ start, events }: KeyTrail, run: LoggedRun, runs: readonly LoggedRun[]): number {
+/** Returns the first event that the run was meant to take back. */
+function findFirstUndone(trail: KeyTrail, run: LoggedRun, runs: readonly LoggedRun[]): KeyEvent | undefined {
   const target = run.undoneRevision ?? run.restoredRevision;
-  if (target === undefined || target < start.revision) {
-    return -1;
+  // The run is no undo, or it restores a state from before the trail.
+  if (target === undefined || target < trail.start.revision) {
+    return undefined;
+  }
+  const laterEvents = trail.events.filter(({ revision }) => revision > target);
+  const undoneRuns = runs.filter(
+    ({ revision, proof }) => revision === run.undoneRevision && proof.isComplete,
+  );
+  if (undoneRuns.length === 0) {
+    return laterEvents[0];
   }
   // Other clients may have changed the key between the plan of the undone run and its write.
-  const undone = runs.filter(({ revision, proof }) => revision === run.undoneRevision && proof.isComplete);
-  return events.findIndex(
-    ({ revision }) =>
-      revision > target && (undone.length === 0 || undone.some((each) => hasWritten(each, revision))),
-  );
+  return laterEvents.find(({ revision }) => undoneRuns.some((each) => hasWritten(each, revision)));
 }
 
-/** A key that an own run has created and that has expired leaves nothing for an undo to take back. */
-function findBeforeExpiry(
+/** If the trail ends with this user's creation of the key and then the key's expiry, returns that creation. */
+function findExpiredCreation(
   trail: KeyTrail,
-  index: number,
   runs: readonly LoggedRun[],
   endedLeases: ReadonlySet<bigint>,
-): number | undefined {
-  const creation = trail.events[index - 1];
-  const hasExpired =
-    creation?.state !== undefined &&
-    endedLeases.has(creation.state.lease) &&
-    getState(trail, index) === undefined &&
-    getState(trail, index - 2) === undefined &&
-    runs.some((run) => hasWritten(run, creation.revision));
-  return hasExpired ? index - 2 : undefined;
+): KeyEvent | undefined {
+  const [put, newest] = [trail.events.at(-2), trail.events.at(-1)];
+  if (put?.state === undefined || newest === undefined) {
+    return undefined;
+  }
+  const isOwnCreation =
+    getStateBefore(trail, put) === undefined && runs.some((run) => hasWritten(run, put.revision));
+  const hasExpired = newest.state === undefined && endedLeases.has(put.state.lease);
+  return isOwnCreation && hasExpired ? put : undefined;
 }

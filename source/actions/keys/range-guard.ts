@@ -35,12 +35,21 @@ const slowBatchMs = 100;
 const estimateDecay = 0.9;
 /** Shares no factor with `roundKeys`, so that the samples meet each position in turn. */
 const sampleStride = 37;
-/** etcd counts the operations of a nested transaction together with those of its parent, but not with its siblings. */
+/** etcd adds a nested transaction's operations to its parent's operations, but not to its siblings' operations. */
 const groupKeys = 32;
 
 export interface RangeDeletion {
   readonly changes: readonly KeyChange[];
   readonly range: { readonly key: Uint8Array; readonly rangeEnd: Uint8Array };
+}
+
+function chooseBatchLength(fittingKeys: number, waitingKeys: number): number {
+  if (fittingKeys === waitingKeys) {
+    return fittingKeys;
+  }
+  // Further batches follow, and the last batch needs enough keys for a seal.
+  const keysMax = Math.min(fittingKeys, waitingKeys - sealedChangesMin);
+  return Math.floor(keysMax / roundKeys) * roundKeys;
 }
 
 /** Chooses the batches of one run. Its choices decide only the cost: the comparison alone protects other clients' keys. */
@@ -52,7 +61,7 @@ export class RangeGuard {
   #keysNext = roundKeys;
   #valueBytes = 0;
   #sampleOffset = 0;
-  /** The changes of a range that go key by key. */
+  /** The changes of a range whose probe or guard has failed. Each of these changes needs its own guard. */
   #declined = new Set<KeyChange>();
 
   /** @param revision the revision of the plan */
@@ -81,18 +90,18 @@ export class RangeGuard {
 
   /** The server has refused the request for its size. */
   noteRefusal({ changes }: RangeDeletion): void {
-    this.#keysAccepted = changes.length >> 1;
+    this.#keysAccepted = Math.floor(changes.length / 2);
   }
 
   /**
    * Takes the result of any batch of the run.
-   * @param failed the changes of a range whose guard has failed. Each of them then gets its own guard
+   * @param failed the changes of a range whose guard has failed
    */
   noteBatch(tookMs: number, failed: readonly KeyChange[]): void {
     if (failed.length > 0) {
       this.#declined = new Set(failed);
     }
-    const wanted = tookMs > slowBatchMs ? this.#keysNext >> 1 : this.#keysNext * 2;
+    const wanted = tookMs > slowBatchMs ? Math.floor(this.#keysNext / 2) : this.#keysNext * 2;
     this.#keysNext = Math.min(rangeKeysMax, Math.max(roundKeys, wanted));
     this.#valueBytes *= estimateDecay;
   }
@@ -103,29 +112,35 @@ export class RangeGuard {
     const keys: ByteString[] = [];
     let bytes = 0;
     for (const change of waiting.slice(0, keysMax)) {
-      const key = this.#declined.has(change) ? undefined : this.#findDeletedKey(change);
-      bytes += keyWeight * (key?.length ?? 0) + this.#valueBytes;
-      if (key === undefined || key <= (keys.at(-1) ?? '') || bytes > rangeBytesMax) {
+      const key = change.remove;
+      if (key === undefined || !this.#canShareGuard(change, key)) {
+        break;
+      }
+      const previous = keys.at(-1);
+      const isAscending = previous === undefined || key > previous;
+      bytes += keyWeight * key.length + this.#valueBytes;
+      if (!isAscending || bytes > rangeBytesMax) {
         break;
       }
       keys.push(key);
     }
-    // The last transaction needs enough keys for a seal.
-    const fitting = Math.min(keys.length, waiting.length - sealedChangesMin);
-    const count = keys.length === waiting.length ? keys.length : fitting - (fitting % roundKeys);
+    const count = chooseBatchLength(keys.length, waiting.length);
     return count < rangeKeysMin ? [] : keys.slice(0, count);
   }
 
-  /** Returns undefined unless the change is a deletion that requires only that its key is as at the plan's revision. */
-  #findDeletedKey({ put, remove, expected }: KeyChange): ByteString | undefined {
-    if (put !== undefined || remove === undefined) {
-      return undefined;
+  /** True if the change only deletes the key, and requires only that the key is as at the plan's revision. */
+  #canShareGuard(change: KeyChange, key: ByteString): boolean {
+    const { put, expected } = change;
+    if (put !== undefined || this.#declined.has(change)) {
+      return false;
     }
     if (expected === undefined) {
-      return remove;
+      return true;
     }
-    const modRevision = expected.get(remove) ?? 0;
-    return expected.size === 1 && modRevision > 0 && modRevision <= this.#revision ? remove : undefined;
+    // An undo expects exact revisions. The range's guard covers only this key, and only if it existed at the plan.
+    const modRevision = expected.get(key);
+    const existedAtPlan = modRevision !== undefined && modRevision > 0 && modRevision <= this.#revision;
+    return expected.size === 1 && existedAtPlan;
   }
 
   /**

@@ -13,14 +13,20 @@ export interface Witness {
 
 export const witnessesMax = 100;
 
+function createUnprovenError(found: Discontinuity): EtcdError {
+  const message = `the run stopped, because ${describeDiscontinuity(found)}. The keys of the plan do not prove it either, so check that this is the right cluster`;
+  return new EtcdError('other-cluster', message, 'unproven history');
+}
+
 /**
- * Tells a harmless outage from a twin while many keys are changed. The client often cannot, because the run itself deletes
- * the last writes that the client has seen.
+ * Tells a harmless outage from a switch to another cluster with the same id, while many keys are changed. The client
+ * often cannot, because the run itself deletes the last writes that the client has seen.
  */
 export class RunWitnesses {
   readonly #kv: Pick<KvApi, 'range'>;
   readonly #revision: number;
   #witnesses: readonly Witness[];
+  /** The witnesses have proven that the history continues after this reconnection. */
   #settled: Discontinuity | undefined;
   /** All witnesses were superseded after this reconnection. They stay so, and are not read again for each batch. */
   #inconclusive: Discontinuity | undefined;
@@ -48,40 +54,52 @@ export class RunWitnesses {
     }
     const witnesses = found === this.#inconclusive ? [] : this.#witnesses;
     const compared = await Promise.all(witnesses.map((each) => this.#compare(each)));
-    if (!compared.includes('different') && compared.includes('same')) {
-      this.#settled = found;
-    } else if (compared.includes('different') || (await this.#needsProof(batch))) {
-      const message = `the run stopped, because ${describeDiscontinuity(found)}. The keys of the plan do not prove it either, so check that this is the right cluster`;
-      throw new EtcdError('other-cluster', message, 'unproven history');
-    } else {
-      this.#inconclusive = found;
+    // One different witness outweighs all others, because a restored cluster still has the older keys.
+    if (compared.includes('different')) {
+      throw createUnprovenError(found);
     }
+    if (compared.includes('same')) {
+      this.#settled = found;
+      return;
+    }
+    if (await this.#needsProof(batch)) {
+      throw createUnprovenError(found);
+    }
+    this.#inconclusive = found;
   }
 
+  /** Says whether the cluster that responds has the witness's write. A `superseded` witness proves nothing. */
   async #compare({ key, modRevision }: Witness): Promise<'same' | 'different' | 'superseded'> {
     const past = await this.#readRevision(key, modRevision).catch((error: unknown) =>
-      isRevisionGone(error) ? undefined : Promise.reject(error),
+      isRevisionGone(error) ? ('unreadable' as const) : Promise.reject(error),
     );
-    const found = past ?? (await this.#readRevision(key));
-    if (past === undefined && found > Math.max(modRevision, this.#revision)) {
-      return 'superseded';
+    if (past !== 'unreadable') {
+      return past === modRevision ? 'same' : 'different';
     }
-    return found === modRevision ? 'same' : 'different';
+    const present = await this.#readRevision(key);
+    if (present === modRevision) {
+      return 'same';
+    }
+    // A deletion, or a write after both the witness and the plan, can also happen in the right cluster.
+    const isWrittenLater = present !== 'absent' && present > modRevision && present > this.#revision;
+    return present === 'absent' || isWrittenLater ? 'superseded' : 'different';
   }
 
-  /** A deletion whose response was lost finds nothing left to delete, and the first puts of a run have no witness yet. */
+  /** True if the batch must not be sent while no witness confirms the cluster. */
   async #needsProof(batch: readonly KeyChange[]): Promise<boolean> {
+    // The first puts of a run are exempt, because they have no witness yet.
     if (this.#witnesses.length > 0 && batch.some(({ put }) => put !== undefined)) {
       return true;
     }
+    // Deletions are harmless if each key is absent, as after a lost response, or is newer than the plan and so stays.
     const removed = batch.flatMap(({ remove }) => remove ?? []);
     const revisions = await Promise.all(removed.map((key) => this.#readRevision(key)));
-    return revisions.some((revision) => revision <= this.#revision);
+    return revisions.some((revision) => revision !== 'absent' && revision <= this.#revision);
   }
 
-  /** Returns Infinity for an absent key, which may have been deleted at any later revision. */
-  async #readRevision(key: ByteString, revision = 0): Promise<number> {
+  /** Returns the revision of the key's last write. @param revision the revision to read at, or 0 for the newest */
+  async #readRevision(key: ByteString, revision = 0): Promise<number | 'absent'> {
     const { kvs } = await this.#kv.range({ key: toBytes(key), revision, keysOnly: true });
-    return kvs[0]?.modRevision ?? Infinity;
+    return kvs[0]?.modRevision ?? 'absent';
   }
 }

@@ -32,7 +32,7 @@ import { findRestore } from './find-restore.js';
 import { type Inversion, invertChanges, toChange, type UndoneRun } from './invert-changes.js';
 import type { KeyChange } from './key-change.js';
 import { KeyGuard } from './key-guard.js';
-import { LaterChanges } from './later-changes.js';
+import { LaterChanges, type Moments } from './later-changes.js';
 import { PutTally } from './put-tally.js';
 import { countSelected, type KeysPorts } from './read-keys.js';
 import { type DeletionWatch, watchDeletions } from './watch-deletions.js';
@@ -75,8 +75,11 @@ const nouns = {
 
 const getFirstKey = ({ parts }: UndoRequest): ByteString => parts[0]?.from ?? '';
 
+/** Returns a key that the user may read. etcd refuses the empty key, with which a range of all keys begins. */
+const getProbeKey = (request: UndoRequest): ByteString => getFirstKey(request) || '\0';
+
 const readRevision = async ({ client, signal }: KeysPorts, request: UndoRequest): Promise<number> =>
-  (await countSelected(client, selectKey(getFirstKey(request) || '\0'), signal)).revision;
+  (await countSelected(client, selectKey(getProbeKey(request)), signal)).revision;
 
 function advise(request: UndoRequest): Text {
   const { identity, revision } = request;
@@ -216,7 +219,7 @@ async function findRun(
     revision: now,
     statuses: listStatuses(evidence),
     otherClusterId: other === undefined ? undefined : clusterId,
-    isCompacted: (await checkHistory(stored, revision, toBytes(getFirstKey(request) || '\0'))).length > 0,
+    isCompacted: (await checkHistory(stored, revision, toBytes(getProbeKey(request)))).length > 0,
   });
   if (restore !== undefined) {
     return refusePlan(
@@ -228,10 +231,7 @@ async function findRun(
       message`neither --proof nor your audit log on this host shows that this ${nouns[identity.change]} was made; ${offerUnproven(request)}`,
     );
   }
-  const [first, last] = [proof.writes[0]?.[0] ?? revision + 1, proof.writes.at(-1)?.[1] ?? revision];
-  const revisions = proof.isComplete
-    ? { before: first - 1, after: last, now }
-    : { before: revision, after: now, now };
+  const revisions = findRevisionsAround(proof, revision, now);
   const runs = listLoggedRuns(log, clusterId);
   const later = new LaterChanges(stored, {
     ranges: coverParts(request.parts),
@@ -243,14 +243,33 @@ async function findRun(
   return { proof, revisions, later, endedLeases: new EndedLeases(ports) };
 }
 
-/** The audit log has all revisions of a run whose command was printed before its end, or had no room for them. */
-function chooseProof(given: UndoProof | undefined, run: LoggedRun | undefined): UndoProof | undefined {
-  if (given === undefined || run === undefined) {
-    return given ?? run?.proof;
+/** Returns the revisions right before and right after the run, at which the undo compares the keys. */
+function findRevisionsAround(proof: UndoProof, planned: number, now: number): Moments<number> {
+  // The run may have written at any revision since its plan.
+  if (!proof.isComplete) {
+    return { before: planned, after: now, now };
   }
-  const isSameRun =
-    run.proof.seal === given.seal || (run.proof.isComplete && run.proof.raft?.index === given.raft?.index);
-  return isSameRun && !given.isComplete ? run.proof : given;
+  const [first, last] = [proof.writes[0]?.[0], proof.writes.at(-1)?.[1]];
+  // The run has written nothing.
+  if (first === undefined || last === undefined) {
+    return { before: planned, after: planned, now };
+  }
+  return { before: first - 1, after: last, now };
+}
+
+/** Chooses between the proof of the command and the proof of the audit log. Undefined if neither has a proof. */
+function chooseProof(given: UndoProof | undefined, run: LoggedRun | undefined): UndoProof | undefined {
+  if (given === undefined) {
+    return run?.proof;
+  }
+  if (given.isComplete || run === undefined) {
+    return given;
+  }
+  // The command was printed before the run's end, or had no room for all revisions. The audit log knows more, unless
+  // it has another run that was planned at the same revision.
+  const hasSameSeal = run.proof.seal === given.seal;
+  const hasSameStart = run.proof.isComplete && run.proof.raft?.index === given.raft?.index;
+  return hasSameSeal || hasSameStart ? run.proof : given;
 }
 
 async function watchSincePlan(
@@ -272,8 +291,10 @@ function findOtherCluster(
   if (cluster !== undefined) {
     return describeOtherCluster(cluster, clusterId);
   }
-  const isHere = findLoggedRuns(log, clusterId, identity).some((run) => run.revision === revision);
-  const logged = isHere ? undefined : findClusterOfRun(log, revision, identity);
+  if (findLoggedRuns(log, clusterId, identity).some((run) => run.revision === revision)) {
+    return undefined;
+  }
+  const logged = findClusterOfRun(log, revision, identity);
   return logged === undefined || logged === hexId(clusterId)
     ? undefined
     : `the audit log has this ${nouns[identity.change]} on cluster ${logged}, and cluster ${hexId(clusterId)} responds`;
@@ -395,7 +416,9 @@ class Undo {
   }
 
   #add({ source, reverted }: Inversion, guard: KeyGuard): void {
-    this.count += Math.sign(reverted.length);
+    if (reverted.length > 0) {
+      this.count += 1;
+    }
     for (const { key, before, now } of reverted) {
       guard.add(key, (before ?? now)?.value);
       if (before === undefined) {
@@ -414,8 +437,8 @@ class Undo {
 
   /** A lock or a registration without its lease would stay forever. */
   async #findExpired({ reverted }: Inversion): Promise<ByteString | undefined> {
-    for (const { key, before: { lease } = { lease: 0n } } of reverted) {
-      if (await this.#run.endedLeases.has(lease)) {
+    for (const { key, before } of reverted) {
+      if (before !== undefined && (await this.#run.endedLeases.has(before.lease))) {
         return key;
       }
     }

@@ -24,15 +24,21 @@ export function settleUndo(
     : undefined;
 }
 
+/** Returns the plan with its undo commands, or undefined if its last step has left nothing to undo. */
 export function settleLastStep(
   plan: MaintenancePlan,
   step: StepOutcome | undefined,
 ): MaintenancePlan | undefined {
-  if (plan.undoable === undefined) {
-    return step?.outcome === 'done' ? plan : undefined;
+  if (step === undefined) {
+    return undefined;
   }
-  const proof = step && proveStep(step);
-  return proof && (proof.writes.length > 0 || !proof.isComplete) ? addProof(plan, proof) : undefined;
+  // Only a change of keys has a proof.
+  if (plan.undoable === undefined) {
+    return step.outcome === 'done' ? plan : undefined;
+  }
+  const proof = proveStep(step);
+  const hasWrittenNothing = proof.isComplete && proof.writes.length === 0;
+  return hasWrittenNothing ? undefined : addProof(plan, proof);
 }
 
 function proveStep({ write, keys, mayBeApplied }: StepOutcome): UndoProof {
@@ -46,6 +52,7 @@ function proveStep({ write, keys, mayBeApplied }: StepOutcome): UndoProof {
   if (fitsInCommand(all)) {
     return { writes: all, isComplete: keys.end !== undefined };
   }
+  // The command names only the first revision and the unsealed revisions. An undo recognizes the rest by the seal.
   const unsealed = keys.writes.filter(({ isSealed }, at) => at === 0 || !isSealed);
   return { writes: joinRevisions(unsealed.map(({ revision }) => revision)), isComplete: false };
 }
