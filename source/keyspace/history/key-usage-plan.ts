@@ -60,7 +60,7 @@ export async function planKeyUsage(
   const { after, reason, bytesMax, isCostly } = replay;
 
   const history = describeShare(newest - after, newest - oldest);
-  const size = after < newest && Number.isFinite(bytesMax) ? ` (up to about ${byteSize(bytesMax)})` : '';
+  const size = after < newest && bytesMax !== 'unknown' ? ` (up to about ${byteSize(bytesMax)})` : '';
   const omission = reason === undefined ? '' : ` Older history is left out: ${reason}.`;
   return {
     prefix,

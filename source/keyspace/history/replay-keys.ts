@@ -44,6 +44,7 @@ export async function replayKeys(ports: Ports, ranges: KeyRanges, span: Revision
   if (logged === undefined) {
     return stored;
   }
+  // The WAL may end before the span does, so etcd has to replay the rest.
   const rest = { ...span, after: logged.newest };
   const joined = await replayStored(ports, ranges, rest, () => new Tally(logged.events));
   return joined.lack === undefined ? joined : stored;

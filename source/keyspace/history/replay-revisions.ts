@@ -103,12 +103,14 @@ async function replayFrom<Collector extends ReplayCollector>(
       narrow.map((range) => ({ ...range, filters: filters ?? [] })),
       false,
     );
-  const isNarrowEnough = !plan.isInSteps && (await sendsProgressReliably(ports.client, ports.signal));
-  const first = isNarrowEnough ? await replayNarrow() : undefined;
-  if (first?.isComplete === true) {
-    return first;
+  if (plan.isInSteps || !(await sendsProgressReliably(ports.client, ports.signal))) {
+    return replayAll().catch((error) => (isDenied(error) ? replayNarrow() : Promise.reject(error)));
   }
-  return replayAll().catch((error) => (isDenied(error) ? (first ?? replayNarrow()) : Promise.reject(error)));
+  const narrowResult = await replayNarrow();
+  if (narrowResult.isComplete) {
+    return narrowResult;
+  }
+  return replayAll().catch((error) => (isDenied(error) ? narrowResult : Promise.reject(error)));
 }
 
 const toRange = (prefix: ByteString) => ({ key: rangeStart(prefix), rangeEnd: rangeEnd(prefixEnd(prefix)) });

@@ -5,9 +5,9 @@
  */
 
 export interface ReplayBudget {
-  /** The keys and values that etcd may load at once. A replay in steps stops there, and any other says its cost first. */
+  /** The bytes that etcd may load at once. A replay in steps stops there. Any other replay announces a larger cost. */
   readonly bytes: number;
-  /** The time that writes may wait for one load, with the same consequences. */
+  /** The time that writes may wait for one load. It stops or announces a replay as `bytes` does. */
   readonly writeDelayMs: number;
   /** The part of the span that is replayed if the tier does not allow all of it. */
   readonly reach: 'newest' | 'all-or-nothing' | 'all';
@@ -15,7 +15,10 @@ export interface ReplayBudget {
   readonly tiers: readonly [...Tier[], Tier];
   /** The keys are not counted for a span of this length, because the counts would cost more than the replay. */
   readonly uncountedRevisions?: number;
-  /** etcd loads the rest of a span again after each 1,000 revisions that it sends. This limits sent times loaded revisions. */
+  /**
+   * Limits the product of the revisions that etcd sends and the length of the span, because etcd loads the rest of the
+   * span again after each 1,000 revisions that it sends.
+   */
   readonly workMax?: number;
 }
 
@@ -38,7 +41,7 @@ export interface Steps {
 }
 
 const megabyte = 1_000_000;
-const unlimited = Number.POSITIVE_INFINITY;
+export const unlimited = Number.POSITIVE_INFINITY;
 
 export const usualDatabaseBytes = 100 * megabyte;
 /** `undelete` asks before it searches more revisions. */
@@ -47,6 +50,12 @@ export const timelineRevisionsMax = 20_000;
 
 /** The number of changes that etcd loads within the time of a budget. */
 export const countChangesMax = ({ writeDelayMs }: ReplayBudget): number => writeDelayMs * 200;
+
+export const exceedsWork = (
+  { workMax }: ReplayBudget,
+  sentRevisions: number,
+  spanRevisions: number,
+): boolean => workMax !== undefined && sentRevisions * spanRevisions > workMax;
 
 const unasked = { writeDelayMs: 100, reach: 'newest' } as const;
 const asked = { bytes: 50 * megabyte, writeDelayMs: 250 } as const;

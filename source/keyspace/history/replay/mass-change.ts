@@ -6,14 +6,18 @@
 import { formatNumber } from '../../../base/text/quantities.js';
 import type { RevisionSpan } from './span.js';
 
-export interface ReplayLimit {
-  /** The revisions after this revision can be replayed. */
-  readonly after: number;
-  /** Says why older revisions of the span cannot be replayed. */
-  readonly reason?: string;
-  /** Set if the reason is a mass change. */
-  readonly changedKeys?: number;
-}
+/** The revisions after `after` can be replayed. `reason` says why the older revisions of the span cannot. */
+export type ReplayLimit = { readonly after: number } & (
+  | { readonly kind: 'allowed' }
+  | { readonly kind: 'refused'; readonly reason: string }
+  | { readonly kind: 'mass-change'; readonly reason: string; readonly changedKeys: number }
+);
+
+export const refuseReplay = ({ newest }: RevisionSpan, reason: string): ReplayLimit => ({
+  kind: 'refused',
+  after: newest,
+  reason,
+});
 
 /** Writes wait for a count too, for up to 100 ms with this many keys. */
 const keysMax = 200_000;
@@ -27,14 +31,31 @@ interface KnownSize {
   /** The current number of keys, if the metrics have it. */
   readonly keys?: number | undefined;
   /** The bytes of the database that are in use. */
-  readonly usedBytes?: number | undefined;
+  readonly usedBytes?: number | 'unknown';
   readonly areReadsCostly?: boolean;
 }
 
-/** A large database with few revisions may have been filled by transactions that are larger than etcd's default allows. */
-function findStrideMax({ after, newest }: RevisionSpan, changesMax: number, usedBytes: number): number {
-  const changesPerRevision = usedBytes / changeBytesMin / newest;
-  return Math.max(changesMax / changesPerRevision, (newest - after) / closeCountsMax);
+/**
+ * Returns the number of revisions between the last count and the next count, which is further back.
+ * @param last the revision and the result of the last count
+ */
+function chooseStride(
+  { after, newest }: RevisionSpan,
+  last: { readonly revision: number; readonly keys: number },
+  changesMax: number,
+  usedBytes: number | 'unknown',
+): number {
+  // The stride grows with the distance from the newest revision.
+  let stride = Math.max(usualStride, (newest - last.revision) / 4);
+  if (usedBytes !== 'unknown') {
+    // A large database with few revisions may have been filled by larger transactions than etcd's default allows.
+    const changesPerRevision = usedBytes / changeBytesMin / newest;
+    const closeStride = Math.max(changesMax / changesPerRevision, (newest - after) / closeCountsMax);
+    stride = Math.min(stride, closeStride);
+  }
+  // The counts themselves must stay cheap.
+  const strideMin = ((newest - after) * last.keys) / countedKeysMax;
+  return Math.ceil(Math.max(stride, strideMin));
 }
 
 /**
@@ -47,36 +68,31 @@ export async function findReplayLimit(
   span: RevisionSpan,
   changesMax: number,
   countKeys: (revision: number) => Promise<number>,
-  { keys: knownKeys = 0, usedBytes = 0, areReadsCostly = false }: KnownSize = {},
+  { keys: knownKeys, usedBytes = 'unknown', areReadsCostly = false }: KnownSize = {},
 ): Promise<ReplayLimit> {
   const { newest } = span;
   if (span.after >= newest) {
-    return { after: newest };
+    return { kind: 'allowed', after: newest };
   }
   // A count also walks over the deleted keys, until a compaction frees their bytes.
-  if (areReadsCostly && usedBytes > keysMax * changeBytesMin) {
-    return {
-      after: newest,
-      reason: 'a replay would delay writes, because etcd is slow even to read one key',
-    };
+  if (areReadsCostly && usedBytes !== 'unknown' && usedBytes > keysMax * changeBytesMin) {
+    return refuseReplay(span, 'a replay would delay writes, because etcd is slow even to read one key');
   }
-  let keys = knownKeys > keysMax ? knownKeys : await countKeys(newest);
+  const keys = knownKeys !== undefined && knownKeys > keysMax ? knownKeys : await countKeys(newest);
   if (keys > keysMax) {
-    return { after: newest, reason: `a replay is not safe with ${formatNumber(keys)} keys` };
+    return refuseReplay(span, `a replay is not safe with ${formatNumber(keys)} keys`);
   }
-  const strideMax = findStrideMax(span, changesMax, usedBytes);
-  let [after, changes] = [newest, 0];
-  while (after > span.after) {
-    const wanted = Math.min(strideMax, Math.max(usualStride, (newest - after) / 4));
-    const stride = Math.max(wanted, ((newest - span.after) * keys) / countedKeysMax);
-    const earlier = Math.max(span.after, after - Math.ceil(stride));
-    const earlierKeys = await countKeys(earlier);
-    changes += Math.abs(earlierKeys - keys);
-    if (changes > changesMax) {
-      const reason = `a replay would delay writes, because at least ${formatNumber(changes)} keys were deleted or created after revision ${formatNumber(earlier)}`;
-      return { after, reason, changedKeys: changes };
+  let last = { revision: newest, keys };
+  let changedKeys = 0;
+  while (last.revision > span.after) {
+    const revision = Math.max(span.after, last.revision - chooseStride(span, last, changesMax, usedBytes));
+    const earlier = { revision, keys: await countKeys(revision) };
+    changedKeys += Math.abs(earlier.keys - last.keys);
+    if (changedKeys > changesMax) {
+      const reason = `a replay would delay writes, because at least ${formatNumber(changedKeys)} keys were deleted or created after revision ${formatNumber(revision)}`;
+      return { kind: 'mass-change', after: last.revision, reason, changedKeys };
     }
-    [after, keys] = [earlier, earlierKeys];
+    last = earlier;
   }
-  return { after };
+  return { kind: 'allowed', after: span.after };
 }

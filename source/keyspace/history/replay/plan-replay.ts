@@ -1,6 +1,7 @@
 /** The gate of every replay: it keeps the replay within its budget, or says the cost before the replay starts. */
 
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
+import type { StatusResponse } from '../../../../proto/generated/etcdserverpb.js';
 import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
 import { byteSize, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
@@ -15,14 +16,16 @@ import { startAt } from '../../../etcd/client/watch-start.js';
 import {
   budgets,
   countChangesMax,
+  exceedsWork,
   type ReplayBudget,
   type ReplayPurpose,
   type Tier,
   tiny,
+  unlimited,
   usualDatabaseBytes,
 } from './budgets.js';
 import { announceCost } from './cost-listener.js';
-import { changeBytesMin, findReplayLimit, type ReplayLimit } from './mass-change.js';
+import { changeBytesMin, findReplayLimit, type ReplayLimit, refuseReplay } from './mass-change.js';
 import type { RevisionSpan } from './span.js';
 import { type Attempt, replayInSteps } from './steps.js';
 
@@ -32,7 +35,7 @@ interface PlanPorts {
   readonly signal: AbortSignal;
 }
 
-/** What the caller knows already. */
+/** The facts that the caller knows already. A missing fact is unknown. */
 interface KnownFacts {
   /** The bytes of the database that are in use. */
   readonly usedBytes?: number | undefined;
@@ -49,8 +52,8 @@ interface KnownFacts {
 export interface ReplayPlan extends RevisionSpan {
   /** A clause that says why the span is shorter than its tier allows. */
   readonly reason: string | undefined;
-  /** The most bytes that the replay is expected to load, or infinity. */
-  readonly bytesMax: number;
+  /** The most bytes that the replay is expected to load. */
+  readonly bytesMax: number | 'unknown';
   /** True if the operator was told that the replay exceeds its budget. */
   readonly isCostly: boolean;
   /** True if the replay has to receive the changes of all keys, because their size decides how far it goes. */
@@ -64,7 +67,9 @@ export class OverBudgetError extends ExpectedError {
   override readonly name = 'OverBudgetError';
 }
 
-interface Survey extends KnownFacts {
+interface Survey extends Omit<KnownFacts, 'usedBytes'> {
+  /** Unknown if the user may not read the status, or if the status has no size. */
+  readonly usedBytes: number | 'unknown';
   readonly client: EtcdClient;
   readonly signal: AbortSignal;
   readonly budget: ReplayBudget;
@@ -91,13 +96,14 @@ export async function planReplay(
   const { newest } = span;
   const budget: ReplayBudget = budgets[purpose];
   const survey = await surveyStore(budget, newest, ports, known);
-  const { client, signal, usedBytes = Number.POSITIVE_INFINITY } = survey;
+  const { client, signal, usedBytes } = survey;
   const tier = chooseTier(survey);
   const { steps } = tier;
   const oldest =
     span.after ??
     (await findOldestReadableRevision(client, newest, signal, Math.max(1, newest - tier.revisions)));
   const { after, reason } = await limitSpan({ after: oldest, newest }, tier, survey);
+  // A replay in steps measures its own cost, and the replay of a tiny database or an empty span is cheap.
   const isUnmeasured = steps === undefined && tier !== tiny && after < newest;
   const cost = isUnmeasured
     ? await describeCost(after, survey).catch((error: unknown) => describeFailure(error, signal))
@@ -109,7 +115,7 @@ export async function planReplay(
     after,
     newest,
     reason,
-    bytesMax: steps === undefined ? usedBytes : Math.min(usedBytes, budget.bytes),
+    bytesMax: steps === undefined ? usedBytes : limitToDatabase(budget.bytes, survey),
     isCostly: cost !== undefined,
     isInSteps: steps !== undefined,
     run: (attempt) =>
@@ -117,7 +123,7 @@ export async function planReplay(
         ? attempt(startAt(after + 1))
         : replayInSteps(newest - after, budget, steps, (count) => attempt(startAt(newest - count + 1))),
     checkSent(revisions) {
-      if (revisions * (newest - after) > (budget.workMax ?? Number.POSITIVE_INFINITY)) {
+      if (exceedsWork(budget, revisions, newest - after)) {
         throw new OverBudgetError('the replay was stopped, because it delays other clients');
       }
     },
@@ -170,25 +176,39 @@ async function surveyStore(
     client,
     signal,
     budget,
-    usedBytes: known.usedBytes ?? (status && (findBytesInUse(status, hasRaft) || status.dbSize || undefined)),
-    present: Math.max(newest, status?.header?.revision ?? 0),
+    usedBytes: known.usedBytes ?? readUsedBytes(status, hasRaft),
+    present: Math.max(newest, status?.header?.revision ?? newest),
     canDelayWrites: hasRaft && client.isPrivate !== true,
-    serverRevisionsMax: replayRevisionsMax ?? Number.POSITIVE_INFINITY,
+    serverRevisionsMax: replayRevisionsMax ?? unlimited,
   };
 }
 
-function chooseTier(survey: Survey): Tier {
-  const { tiers } = survey.budget;
-  const bytes = findDecisiveBytes(survey);
-  return tiers.find(({ databaseBytes = bytes }) => bytes <= databaseBytes) ?? tiers[0];
+/** A server reports 0 for a size that it does not know. */
+function readUsedBytes(status: StatusResponse | undefined, hasRaft: boolean): number | 'unknown' {
+  if (status === undefined) {
+    return 'unknown';
+  }
+  return findBytesInUse(status, hasRaft) || status.dbSize || 'unknown';
 }
 
-function findDecisiveBytes({ client, budget, usedBytes }: Survey): number {
-  if (usedBytes === undefined) {
-    // A guard must also work for a user who may not read the status.
-    return budget.reach === 'all-or-nothing' ? usualDatabaseBytes : Number.POSITIVE_INFINITY;
+/** A replay cannot load more than the database has in use. */
+const limitToDatabase = (bytes: number, { usedBytes }: Survey): number =>
+  usedBytes === 'unknown' ? bytes : Math.min(bytes, usedBytes);
+
+/** Chooses the limits by the size of the database. The tiers are ordered from the smallest database to the largest. */
+function chooseTier({ client, budget: { tiers, reach }, usedBytes }: Survey): Tier {
+  const strictest = tiers.at(-1) ?? tiers[0];
+  const findTier = (bytes: number): Tier =>
+    tiers.find(({ databaseBytes }) => databaseBytes !== undefined && bytes <= databaseBytes) ?? strictest;
+  if (usedBytes === 'unknown') {
+    // A guard, which needs its whole span, must also work for a user who may not read the status.
+    return reach === 'all-or-nothing' ? findTier(usualDatabaseBytes) : strictest;
   }
-  return client.isPrivate === true ? Math.min(usedBytes, usualDatabaseBytes) : usedBytes;
+  // The private server of a file has no other clients, so a large file needs no stricter limits than a usual database.
+  if (client.isPrivate === true && usedBytes > usualDatabaseBytes) {
+    return findTier(usualDatabaseBytes);
+  }
+  return findTier(usedBytes);
 }
 
 function limitSpan(span: RevisionSpan, tier: Tier, survey: Survey): Promise<Limit> | Limit {
@@ -202,23 +222,38 @@ function limitSpan(span: RevisionSpan, tier: Tier, survey: Survey): Promise<Limi
   }
 }
 
-type Limit = Pick<ReplayLimit, 'after' | 'reason'>;
+/** The revisions after `after` are replayed. `reason` is set if the span is shorter than its tier allows. */
+interface Limit {
+  readonly after: number;
+  readonly reason?: string;
+}
 
+/** Keeps the newest revisions of the span, as many as the budget allows. */
 async function limitToNewest(span: RevisionSpan, tier: Tier, survey: Survey): Promise<Limit> {
   const { newest } = span;
-  const { budget, present, usedBytes, liveBytes, serverRevisionsMax } = survey;
-  if (tier.steps !== undefined && survey.canDelayWrites && present - newest > tier.revisions) {
-    const reason = `a replay would also load the ${formatNumber(present - newest)} revisions since then`;
-    return { after: newest, reason };
+  const isInSteps = tier.steps !== undefined;
+  // etcd loads all revisions up to the present, so even the first step into an old span would be too large.
+  const laterRevisions = survey.present - newest;
+  if (isInSteps && survey.canDelayWrites && laterRevisions > tier.revisions) {
+    return refuseReplay(
+      span,
+      `a replay would also load the ${formatNumber(laterRevisions)} revisions since then`,
+    );
   }
-  let revisions = Math.min(newest - span.after, tier.revisions, serverRevisionsMax);
-  if (tier.steps !== undefined && usedBytes !== undefined && liveBytes !== undefined) {
-    // Small recent revisions can hide large older revisions.
-    const share = budget.bytes / Math.max(1, usedBytes - liveBytes);
-    revisions = Math.min(revisions, Math.ceil((newest - span.after) * share));
-  }
-  const allowed = { after: newest - revisions, newest };
+  const wanted = isInSteps ? countAffordableRevisions(span, survey) : newest - span.after;
+  const allowed = { after: newest - Math.min(wanted, tier.revisions, survey.serverRevisionsMax), newest };
   return tier.avoidsMassChange === true ? await limitByKeys(allowed, survey) : allowed;
+}
+
+/** Judges by the mean size of the span's revisions, because small recent revisions can hide large older revisions. */
+function countAffordableRevisions(span: RevisionSpan, { budget, usedBytes, liveBytes }: Survey): number {
+  const all = span.newest - span.after;
+  // Without the size of the history, only the steps keep the replay within its budget.
+  if (usedBytes === 'unknown' || liveBytes === undefined) {
+    return all;
+  }
+  const historyBytes = usedBytes - liveBytes;
+  return historyBytes <= budget.bytes ? all : Math.ceil(all * (budget.bytes / historyBytes));
 }
 
 async function fitsWhole(span: RevisionSpan, tier: Tier, survey: Survey): Promise<boolean> {
@@ -228,21 +263,21 @@ async function fitsWhole(span: RevisionSpan, tier: Tier, survey: Survey): Promis
     return false;
   }
   // Without reliable progress, a replay watches all keys, so etcd sends every revision.
-  const isLong = revisions ** 2 > (budget.workMax ?? Number.POSITIVE_INFINITY);
-  if (isLong && !(await sendsProgressReliably(client, signal))) {
+  if (exceedsWork(budget, revisions, revisions) && !(await sendsProgressReliably(client, signal))) {
     return false;
   }
-  return tier.avoidsMassChange !== true || (await limitByKeys(span, survey)).after <= span.after;
+  return tier.avoidsMassChange !== true || (await limitByKeys(span, survey)).kind === 'allowed';
 }
 
 /** etcd loads the changes of other keys too, so they are counted if the user may read them. */
 async function limitByKeys(span: RevisionSpan, survey: Survey): Promise<ReplayLimit> {
   const { client, signal, budget, keys, usedBytes, ownKeys, firstCountedKey = '' } = survey;
-  if (!survey.canDelayWrites || span.newest - span.after <= (budget.uncountedRevisions ?? 0)) {
-    return { after: span.after };
+  const isShort = span.newest - span.after <= (budget.uncountedRevisions ?? 0);
+  if (!survey.canDelayWrites || isShort) {
+    return { kind: 'allowed', after: span.after };
   }
   if (ownKeys === 'none') {
-    return { after: span.newest, reason: 'a replay may delay writes, and this user may not check that' };
+    return refuseReplay(span, 'a replay may delay writes, and this user may not check that');
   }
   // A guard's revision may be newer than this member's, and a guard does not give up because etcd is slow.
   const isGuard = budget.reach === 'all-or-nothing';
@@ -266,19 +301,20 @@ async function limitByKeys(span: RevisionSpan, survey: Survey): Promise<ReplayLi
 
 /** Returns a sentence if a replay of everything after this revision may exceed the budget. */
 async function describeCost(wanted: number, survey: Survey): Promise<string | undefined> {
-  const { client, signal, budget, present, usedBytes = Number.POSITIVE_INFINITY } = survey;
-  if (client.isPrivate === true || usedBytes / changeBytesMin <= countChangesMax(budget)) {
+  const { client, signal, budget, present, usedBytes } = survey;
+  const isSmallDatabase = usedBytes !== 'unknown' && usedBytes <= countChangesMax(budget) * changeBytesMin;
+  if (client.isPrivate === true || isSmallDatabase) {
     return undefined;
   }
   const after = await findOldestReadableRevision(client, present, signal, Math.max(1, wanted));
   const revisions = present - after;
-  const bytes = Math.min(usedBytes, revisions * revisionBytesMax);
+  const bytes = limitToDatabase(revisions * revisionBytesMax, survey);
   const load = `This replay makes etcd load ${formatCount(revisions, 'revision')} (up to ${byteSize(bytes)})`;
   if (bytes > budget.bytes || revisions > countChangesMax(budget)) {
     return `${load}, and writes wait meanwhile.`;
   }
-  const { changedKeys } = await limitByKeys({ after, newest: present }, { ownKeys: [], ...survey });
-  return changedKeys === undefined
-    ? undefined
-    : `${load}, which deleted or created at least ${formatNumber(changedKeys)} keys, and writes wait meanwhile.`;
+  const limit = await limitByKeys({ after, newest: present }, { ownKeys: [], ...survey });
+  return limit.kind === 'mass-change'
+    ? `${load}, which deleted or created at least ${formatNumber(limit.changedKeys)} keys, and writes wait meanwhile.`
+    : undefined;
 }

@@ -30,9 +30,10 @@ export async function replayInSteps<Result extends Attempt>(
       break;
     }
     const longer = await replayLast(next).catch((error: unknown) =>
-      error instanceof EtcdError ? undefined : Promise.reject(error),
+      error instanceof EtcdError ? ('failed' as const) : Promise.reject(error),
     );
-    if (longer === undefined || (result.isComplete && !longer.isComplete)) {
+    // A complete result is worth more than a longer result that may lack changes.
+    if (longer === 'failed' || (result.isComplete && !longer.isComplete)) {
       break;
     }
     [revisions, result] = [next, longer];
@@ -48,7 +49,8 @@ function chooseNextLength(
   budget: ReplayBudget,
 ): number | 'budget-spent' {
   const spentShare = Math.max(bytes / budget.bytes, changes / countChangesMax(budget));
-  const affordable = Math.floor(replayed * Math.min(growthMax, 1 / spentShare));
+  const growth = spentShare > 1 / growthMax ? 1 / spentShare : growthMax;
+  const affordable = Math.floor(replayed * growth);
   if (affordable >= allowed) {
     return allowed;
   }

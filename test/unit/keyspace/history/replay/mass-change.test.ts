@@ -27,6 +27,7 @@ test('a cluster with many revisions needs few counts, however large it is', asyn
   };
   const span = { after: 9_999_000, newest: 10_000_000 };
   assert.deepEqual(await findReplayLimit(span, changesMax, countKeys, { usedBytes: 2e9 }), {
+    kind: 'allowed',
     after: span.after,
   });
   assert.ok(counts <= 10, `${counts} counts`);
@@ -39,7 +40,11 @@ test('while every read is costly, the keys of a large database are not even coun
     areReadsCostly: true,
   });
   assert.equal(limit.after, 200);
-  assert.match(limit.reason ?? '', /would delay writes/u);
+  assert.ok(limit.kind === 'refused');
+  assert.match(limit.reason, /would delay writes/u);
   const small = { usedBytes: 1_000_000, areReadsCostly: true };
-  assert.deepEqual(await findReplayLimit(span, changesMax, async () => 10, small), { after: 100 });
+  assert.deepEqual(await findReplayLimit(span, changesMax, async () => 10, small), {
+    kind: 'allowed',
+    after: 100,
+  });
 });
