@@ -35,7 +35,7 @@ export class BatchChecks {
   readonly #ports: Ports;
   readonly #silentAtMs = new Map<string, number>();
   #evidence: ClusterEvidence;
-  #measuredAtMs = -Infinity;
+  #measuredAtMs: number | 'never' = 'never';
   #written = noWrites;
   /** The batches that the measured sizes may lack. */
   #recent: { readonly atMs: number; readonly volume: WriteVolume }[] = [];
@@ -70,7 +70,7 @@ export class BatchChecks {
   }
 
   async #checkRoom(batch: WriteVolume): Promise<readonly PlanCheck[]> {
-    if (this.#ports.nowMs() - this.#measuredAtMs >= measureEveryMs) {
+    if (this.#measuredAtMs === 'never' || this.#ports.nowMs() - this.#measuredAtMs >= measureEveryMs) {
       await this.#measure(commitMs);
     }
     if (this.#findShortage(this.#addRecent(batch), false).length === 0) {
@@ -83,12 +83,12 @@ export class BatchChecks {
     await this.#ports.pause(commitMs);
     await this.#measure(0);
     const shortage = this.#findShortage(this.#addRecent(batch), true);
-    return shortage.length > 0 && this.#areAllSilent() && attempts > 1
-      ? this.#checkAfterCommit(batch, attempts - 1)
-      : shortage;
+    // If no member has reported its size, the shortage is still only an estimate.
+    const isEstimate = shortage.length > 0 && this.#areAllSilent();
+    return isEstimate && attempts > 1 ? this.#checkAfterCommit(batch, attempts - 1) : shortage;
   }
 
-  /** Estimates count twice. Near a limit, each batch is thus judged by a measurement of all before it. */
+  /** Estimates count twice. Near a limit, each batch is thus judged by a measurement of all earlier batches. */
   #addRecent(batch: WriteVolume): WriteVolume {
     const recent = sumVolumes(this.#recent.map(({ volume }) => volume));
     return sumVolumes([recent, recent, batch]);
@@ -133,7 +133,10 @@ export class BatchChecks {
     if (endpoint === undefined || !status.known) {
       return member;
     }
-    if (!this.#areAllSilent() && nowMs - (this.#silentAtMs.get(endpoint) ?? -Infinity) < silentPauseMs) {
+    const silentAtMs = this.#silentAtMs.get(endpoint);
+    const wasSilentRecently = silentAtMs !== undefined && nowMs - silentAtMs < silentPauseMs;
+    // A silent member is skipped only while another member reports a size.
+    if (wasSilentRecently && !this.#areAllSilent()) {
       return member;
     }
     const read = await captureResult(

@@ -16,7 +16,7 @@ import type { MetricsReader } from '../../../triage/probe.js';
 import { checkDisarm } from '../disarm-plan.js';
 import { checkDiskSpace } from '../disk-checks.js';
 import { checkLeaderMove, checkMembership, findOtherLeader } from '../membership-checks.js';
-import { failedChecks, type PlanCheck } from '../plan.js';
+import { failedChecks, type PlanCheck, type PlanMember } from '../plan.js';
 import {
   checkCompact,
   checkDefragment,
@@ -90,10 +90,7 @@ const effectChecks: { readonly [Kind in StepEffect['kind']]: EffectChecks<Effect
     state: ({ step }, evidence) => [
       ...checkDefragment(evidence),
       ...checkDiskSpace(evidence, [step]),
-      ...(findVoters(evidence).length > 1 &&
-      findRespondingLeader(evidence)?.status.memberId === step.member.id
-        ? refuseLeader(step.member.name)
-        : []),
+      ...checkIsFollower(evidence, step.member),
     ],
   },
   'moves-leader': {
@@ -173,7 +170,7 @@ const effectChecks: { readonly [Kind in StepEffect['kind']]: EffectChecks<Effect
 const findChecks = <Kind extends StepEffect['kind']>(kind: Kind): EffectChecks<EffectOf<Kind>> =>
   effectChecks[kind];
 
-/** The first effect on a member gets the checks of all effects on it, because these depend on each other. */
+/** The first effect on a member gets the checks of all effects on it, because these checks depend on each other. */
 async function checkOtherMember(effect: EffectOf<'on-other-member'>, context: HostContext): Promise<Checks> {
   const { member } = effect;
   const all = context.effects.flatMap((each) =>
@@ -192,6 +189,12 @@ async function checkOtherMember(effect: EffectOf<'on-other-member'>, context: Ho
 
 const refuseLeader = (name: string | undefined): Checks =>
   name === undefined ? [] : [failCheck(`${name} is the leader now: plan again`)];
+
+/** The leader hands over its leadership before it pauses, unless it is the only voter. */
+function checkIsFollower(evidence: ClusterEvidence, { id, name }: PlanMember): Checks {
+  const isLeader = findRespondingLeader(evidence)?.status.memberId === id;
+  return isLeader && findVoters(evidence).length > 1 ? refuseLeader(name) : [];
+}
 
 async function checkFile({ path, bytes }: EffectOf<'writes-file'>): Promise<Checks> {
   const refusal = await checkFileWrite(path, bytes);
@@ -249,7 +252,7 @@ export async function addNeededMetrics(
 
 /**
  * Checks the state that the next step needs, and then the harm that it and the later steps could do.
- * @param all the effects of all those steps
+ * @param all the effects of the next step and of the later steps
  */
 export async function deriveChecks(
   context: CheckContext,

@@ -22,8 +22,8 @@ const isListening = (responses: readonly PeerResponse[]): boolean =>
   responses.some(({ kind }) => listening.includes(kind));
 
 /**
- * Refuses to take a working URL from a member while another running voter does not listen at its own. If the member's
- * present URL does not work, the change can only help. That URL also shows that this host can reach peer ports.
+ * Refuses to take a working URL from a member while another running voter does not listen at its peer URL. If the
+ * member's present URL does not work, the change can only help. That URL also shows that this host can reach peer ports.
  */
 export async function checkEarlierUpdates(
   evidence: ClusterEvidence,
@@ -49,17 +49,21 @@ export async function checkEarlierUpdates(
 }
 
 function refuseUnfinished(member: MemberEvidence, responses: readonly PeerResponse[]): readonly PlanCheck[] {
-  const other = responses.find((response) => response.kind === 'other-scheme');
-  // The check of the quorum counts a member that is down.
-  if (isListening(responses) || !(isRunning(member) || other !== undefined)) {
+  if (isListening(responses)) {
     return [];
   }
   const [name, urls] = [memberLabel(member), safeText(member.peerUrls.join())];
-  const state =
-    other === undefined
-      ? `${name} runs, but does not answer this host at its peer URL ${urls}`
-      : `${name} has the peer URL ${urls}, but serves ${other.served} there`;
-  return [failCheck(`${state}: first restart ${name} with that URL, or change its URL back`)];
+  const refuse = (state: string) => [
+    failCheck(`${state}: first restart ${name} with that URL, or change its URL back`),
+  ];
+  const otherScheme = responses.find((response) => response.kind === 'other-scheme');
+  if (otherScheme !== undefined) {
+    return refuse(`${name} has the peer URL ${urls}, but serves ${otherScheme.served} there`);
+  }
+  // The check of the quorum counts a member that is down.
+  return isRunning(member)
+    ? refuse(`${name} runs, but does not answer this host at its peer URL ${urls}`)
+    : [];
 }
 
 const isSecure = (url: string): boolean => /^https:/iu.test(url);

@@ -19,7 +19,7 @@ import { hasAlarm, measureQuotaUse } from '../../../triage/evidence/cluster/stor
 import { usableBytes } from '../../../triage/evidence/disk/disk-space.js';
 import { findHostEtcd } from '../../../triage/evidence/host/own-member.js';
 import { findPageBytes } from '../page-size.js';
-import type { PlanCheck } from '../plan.js';
+import { failedChecks, type PlanCheck } from '../plan.js';
 import { cautionCheck, failCheck, passCheck } from '../plan-checks.js';
 import type { KeysEffect } from './effect.js';
 import type { MemberDisks } from './member-disks.js';
@@ -48,20 +48,27 @@ export function checkRoom(
   effect: KeysEffect,
   next = effect.volume,
 ): readonly PlanCheck[] {
-  const needsQuota = !hasAlarm(evidence, 'NOSPACE');
-  const quotas = needsQuota
-    ? findRespondingMembers(evidence).flatMap((each) =>
-        effect.kind === 'writes-keys'
-          ? [checkQuota(each, effect, next, evidence)]
-          : checkDeletion(each, effect, next),
-      )
-    : [];
-  const [worst] = (['failed', 'caution', 'passed'] as const).flatMap((result) =>
-    quotas.filter((check) => check.result === result),
+  const checks = [...checkWorstQuota(evidence, effect, next), ...checkDisks(evidence, disks, effect, next)];
+  return effect.volume.storedBytes >= notableBytes ? checks : failedChecks(checks);
+}
+
+/** Checks the quota of each member, and returns only the worst result. */
+function checkWorstQuota(
+  evidence: ClusterEvidence,
+  effect: KeysEffect,
+  next: WriteVolume,
+): readonly PlanCheck[] {
+  // The quota is full already. The check of the alarm refuses puts, and deletions must pass.
+  if (hasAlarm(evidence, 'NOSPACE')) {
+    return [];
+  }
+  const checks = findRespondingMembers(evidence).flatMap((each) =>
+    effect.kind === 'writes-keys'
+      ? checkQuota(each, effect, next, evidence)
+      : checkDeletion(each, effect, next),
   );
-  return [...(worst === undefined ? [] : [worst]), ...checkDisks(evidence, disks, effect, next)].filter(
-    ({ result }) => result === 'failed' || effect.volume.storedBytes >= notableBytes,
-  );
+  const { failed = [], caution = [], passed = [] } = Object.groupBy(checks, ({ result }) => result);
+  return [...failed, ...caution, ...passed].slice(0, 1);
 }
 
 /**
@@ -95,13 +102,12 @@ function checkDeletion(
   effect: KeysEffect,
   next: WriteVolume,
 ): readonly PlanCheck[] {
-  return predictFileBytes(responding, effect, next) < (measureQuotaUse(responding)?.bytes ?? Infinity)
-    ? []
-    : [
-        cautionCheck(
-          message`deletions take space, too, and these may fill the quota of ${memberLabel(responding.member)}: run ${onExamined('reclaim')} right afterwards`,
-        ),
-      ];
+  const quota = measureQuotaUse(responding);
+  if (quota === undefined || predictFileBytes(responding, effect, next) < quota.bytes) {
+    return [];
+  }
+  const text = message`deletions take space, too, and these may fill the quota of ${memberLabel(responding.member)}: run ${onExamined('reclaim')} right afterwards`;
+  return [cautionCheck(text)];
 }
 
 function checkQuota(
@@ -122,13 +128,15 @@ function checkQuota(
   if (effect.isTestLoad === true && share > muchShare) {
     return failCheck(`${text}: choose a smaller load or a shorter duration, or free space first`);
   }
-  if (share > 1 - scaleReserve(quotaReserveShare * use.bytes, effect.volume) / use.bytes) {
+  const reserveShare = scaleReserve(quotaReserveShare * use.bytes, effect.volume) / use.bytes;
+  if (share > 1 - reserveShare) {
     return failCheck(message`${text}: ${adviseOnQuota(evidence)}`);
   }
   // The leaf may also hold earlier values of this size, and larger pages may waste more. The sizes that are measured
   // between two batches include these copies already.
   const worstBytes = predictWorstFileBytes(responding, scaleToPages(next, findPageBytes(evidence)));
-  if (next === effect.volume && worstBytes >= use.bytes) {
+  const isBeforeFirstBatch = next === effect.volume;
+  if (isBeforeFirstBatch && worstBytes >= use.bytes) {
     return failCheck(
       message`${text}, but etcd's copies of values this large may fill it: ${adviseOnQuota(evidence)}`,
     );

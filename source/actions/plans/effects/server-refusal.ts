@@ -48,14 +48,12 @@ export async function checkLimits(
       ),
     ];
   }
-  return operations < probedOperationsMin ||
-    (await probeOperations(ports.client, operations, { signal: ports.signal })) === undefined
-    ? []
-    : [
-        failCheck(
-          message`a transaction of ${formatNumber(operations)} operations would exceed the member's ${setting('max-txn-ops')} (128 unless changed): send fewer at once`,
-        ),
-      ];
+  if (operations < probedOperationsMin) {
+    return [];
+  }
+  const refusal = await probeOperations(ports.client, operations, { signal: ports.signal });
+  const text = message`a transaction of ${formatNumber(operations)} operations would exceed the member's ${setting('max-txn-ops')} (128 unless changed): send fewer at once`;
+  return refusal === undefined ? [] : [failCheck(text)];
 }
 
 /** etcd's gRPC server accepts messages that are this much larger than `--max-request-bytes`. */

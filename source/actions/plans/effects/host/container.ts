@@ -35,16 +35,11 @@ export async function checkDataUsers({ files, etcd, cluster }: HostContext): Pro
   if (user !== undefined) {
     return [failCheck(`${user}: stop it first`)];
   }
-  const twin =
-    etcd.container.state === 'stopped' &&
-    others.find((each) => cluster && findViewByKey(cluster, keyOf(each)));
-  return twin
-    ? [
-        failCheck(
-          safeText(
-            `${keyOf(twin)} has the same data directory as ${keyOf(etcd)}, and both are stopped: start the right container yourself`,
-          ),
-        ),
-      ]
-    : [];
+  // A running container is the owner of its data. Of two stopped containers, only the operator knows the owner.
+  const twin = others.find((each) => cluster && findViewByKey(cluster, keyOf(each)));
+  if (etcd.container.state !== 'stopped' || twin === undefined) {
+    return [];
+  }
+  const text = `${keyOf(twin)} has the same data directory as ${keyOf(etcd)}, and both are stopped: start the right container yourself`;
+  return [failCheck(safeText(text))];
 }

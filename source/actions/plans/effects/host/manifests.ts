@@ -60,14 +60,14 @@ export async function checkInstalled(
   ]
     .filter(Boolean)
     .join('. ');
-  // Data that is lost has no record, and the operator has chosen what replaces it. A controller's manifest names no data.
+  // The record of the last run contradicts the file or was not read, or another copy may be the right manifest.
+  if (proof.kind !== 'unknown' || others.length > 0 || mayHaveOthers) {
+    return [doubtManifest(proof, text)];
+  }
+  // No record exists, and this is the only copy. A controller's manifest cannot lead to wrong data. If the operator has
+  // chosen other data, the record was lost with the old data.
   const namesData = program === 'etcd' || program === 'kube-apiserver';
-  const isOnlyWay =
-    (context.hasChoice === true || !namesData) &&
-    proof.kind === 'unknown' &&
-    others.length === 0 &&
-    !mayHaveOthers;
-  return [isOnlyWay ? cautionCheck(text) : doubtManifest(proof, text)];
+  return [!namesData || context.hasChoice === true ? cautionCheck(text) : doubtManifest(proof, text)];
 }
 
 /** @param effect names the file that stays when its copies leave the kubelet's directory */
@@ -110,42 +110,42 @@ export async function checkStrayCopies({ files, etcd, effects }: HostContext): P
 
 /** A kubelet that starts applies every change that was made to its directory while it was stopped. */
 export async function checkPendingManifests(context: HostContext): Promise<readonly PlanCheck[]> {
-  const { files, effects, etcd, cluster } = context;
-  const isInstalled = effects.some((each) => each.kind === 'installs-manifest' && each.program === 'etcd');
-  const parked =
-    isInstalled || cluster === undefined || findRestartCost(cluster).kind === 'none'
-      ? undefined
-      : etcd?.parkedManifest;
-  const checks =
-    parked === undefined
-      ? []
-      : [
-          doubtCheck(
-            'unproven-manifest',
-            safeText(`the kubelet will stop etcd, because its manifest was moved to ${parked}`),
-          ),
-        ];
+  const { files } = context;
+  const checks = [...checkParkedEtcd(context)];
   const manifests = await readManifests(files);
   for (const program of ['etcd', ...controlPlane]) {
     const manifest = selectRunning(manifests.filter((each) => findProgram(each, program) !== undefined));
-    const sinceMs = manifest && (await readLastStart(files, { program, manifest }))?.sinceMs;
-    if (
-      manifest === undefined ||
-      sinceMs === undefined ||
-      (await stat(await files.actualPath(manifest.path))).ctimeMs <= sinceMs
-    ) {
+    if (manifest === undefined) {
+      continue;
+    }
+    const startMs = (await readLastStart(files, { program, manifest }))?.sinceMs;
+    const isEditedSinceStart =
+      startMs !== undefined && (await stat(await files.actualPath(manifest.path))).ctimeMs > startMs;
+    if (!isEditedSinceStart) {
       continue;
     }
     const proof = await proveManifest(toTask(context), { program, manifest });
     // Without a mirror pod, only a change of etcd's manifest is worth stopping for: it can name other data.
     if (proof.kind === 'differs' || (program === 'etcd' && proof.kind === 'superseded')) {
+      const doubt = describeManifestDoubt(manifest.path, program, proof);
       checks.push(
-        doubtCheck(
-          'unproven-manifest',
-          `the kubelet will apply a manifest that was changed: ${describeManifestDoubt(manifest.path, program, proof)}`,
-        ),
+        doubtCheck('unproven-manifest', `the kubelet will apply a manifest that was changed: ${doubt}`),
       );
     }
   }
   return checks;
+}
+
+/** etcd can outlive its manifest while the kubelet is stopped. The kubelet then ends it, unless the manifest returns. */
+function checkParkedEtcd({ effects, etcd, cluster }: HostContext): readonly PlanCheck[] {
+  const isInstalled = effects.some((each) => each.kind === 'installs-manifest' && each.program === 'etcd');
+  if (etcd?.parkedManifest === undefined || isInstalled) {
+    return [];
+  }
+  // The member is not known to run in a working cluster, so its end costs nothing.
+  if (cluster === undefined || findRestartCost(cluster).kind === 'none') {
+    return [];
+  }
+  const text = `the kubelet will stop etcd, because its manifest was moved to ${etcd.parkedManifest}`;
+  return [doubtCheck('unproven-manifest', safeText(text))];
 }

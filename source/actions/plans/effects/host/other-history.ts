@@ -34,7 +34,7 @@ export function explainOtherHistory(view: ClusterEvidence): string | undefined {
   }
   const sides = listDataSides(view);
   const own = sides.find(({ views }) => views.some((each) => findLocal(each) === findLocal(view)));
-  // A quorum accepts this data, or sends its own.
+  // A member without data has no history. A quorum accepts the member's data, or replaces it with the leader's data.
   if (own === undefined || hasQuorum(view)) {
     return undefined;
   }
@@ -43,25 +43,34 @@ export function explainOtherHistory(view: ClusterEvidence): string | undefined {
   if (running.length > 0) {
     return `${nameLocals(running)} ${running.length === 1 ? 'runs' : 'run'} on data with another history`;
   }
+  const describeRivals = (views: readonly ClusterEvidence[]) =>
+    `the data of ${nameLocals(views)} has another history`;
+  // All other histories are stopped. The member may start only if its data is proven to be the data to keep.
+  if (chooseDataSide(sides) !== own) {
+    return describeRivals(others.flatMap(({ views }) => views));
+  }
+  // Members with the same ids accept each other's messages, so a quorum of twins could later mix both histories.
   const clusterId = describeLocalData(view)?.clusterId;
-  // Members with the same ids accept each other's messages, so each start of the others would mix both histories.
   const twins = others.find(
     ({ newest, views }) =>
       describeLocalData(newest)?.clusterId === clusterId &&
       views.length >= quorumSize(findVoters(view).length),
   );
-  const rivals = chooseDataSide(sides) === own ? twins?.views : others.flatMap(({ views }) => views);
-  return rivals && `the data of ${nameLocals(rivals)} has another history`;
+  return twins && describeRivals(twins.views);
 }
 
 export function checkHistory({ cluster, effects }: HostContext): readonly PlanCheck[] {
-  const isReplaced = effects.some(({ kind }) => kind === 'replaces-data');
-  const reason = cluster === undefined || isReplaced ? undefined : explainOtherHistory(cluster);
-  return reason === undefined
-    ? []
-    : [
-        failCheck(
-          message`the member must not start, because ${reason}: compare the data with ${onExamined('recover')}`,
-        ),
-      ];
+  // The member's present history does not matter if the plan replaces its data.
+  if (cluster === undefined || effects.some(({ kind }) => kind === 'replaces-data')) {
+    return [];
+  }
+  const reason = explainOtherHistory(cluster);
+  if (reason === undefined) {
+    return [];
+  }
+  return [
+    failCheck(
+      message`the member must not start, because ${reason}: compare the data with ${onExamined('recover')}`,
+    ),
+  ];
 }

@@ -3,12 +3,16 @@ import type { PlanCheck } from '../../plan.js';
 import { cautionCheck, doubtCheck, failCheck, passCheck } from '../../plan-checks.js';
 import type { HostContext } from './context.js';
 
-/** A choice gives up the present cluster, so its quorum does not count. */
+/** Checks what a restart of this host's member does to the quorum. */
 export function checkRestart({ cluster, hasChoice, effects }: HostContext): readonly PlanCheck[] {
-  const cost = cluster === undefined || hasChoice ? undefined : findRestartCost(cluster);
-  switch (cost?.kind) {
+  // An operator who has chosen other data gives up the present cluster, so its quorum does not count.
+  if (cluster === undefined || hasChoice) {
+    return [];
+  }
+  const cost = findRestartCost(cluster);
+  switch (cost.kind) {
     case 'spared':
-      return cluster?.membership.known === true
+      return cluster.membership.known
         ? [passCheck(`the quorum survives a restart of ${cost.name}`)]
         : [
             cautionCheck(
@@ -23,7 +27,7 @@ export function checkRestart({ cluster, hasChoice, effects }: HostContext): read
       return effects.some(({ kind }) => kind === 'changes-address' || kind === 'removes-manifest')
         ? [cautionCheck(cost.reason)]
         : [doubtCheck('pauses-cluster', cost.reason)];
-    default:
+    case 'none':
       return [];
   }
 }
