@@ -77,12 +77,14 @@ export async function compareData(
   { members, revision }: Step<'compare-data'>,
   { maintenance }: Pick<EtcdClient, 'maintenance'>,
 ): Promise<Outcome> {
-  const hashes = await Promise.all(
-    members.map(({ endpoint }) => maintenance.hashKv(revision, { endpoint, timeoutMs: hashTimeoutMs })),
+  const hashed = await Promise.all(
+    members.map(async ({ name, endpoint }) => ({
+      name,
+      hash: hashText(await maintenance.hashKv(revision, { endpoint, timeoutMs: hashTimeoutMs })),
+    })),
   );
   const namesByHash = new Map<string, readonly string[]>();
-  for (const [index, { name }] of members.entries()) {
-    const hash = hashText(hashes[index]);
+  for (const { name, hash } of hashed) {
     namesByHash.set(hash, [...(namesByHash.get(hash) ?? []), name]);
   }
   const at = `at revision ${formatNumber(revision)}`;
@@ -97,9 +99,8 @@ export async function compareData(
 }
 
 /** Combines the hash with the last compaction, because hashes are only comparable after the same compaction. */
-function hashText(response: HashKVResponse | undefined): string {
-  return `${(response?.hash ?? 0).toString(16)}/${response?.compactRevision ?? 0}`;
-}
+const hashText = ({ hash, compactRevision }: HashKVResponse): string =>
+  `${hash.toString(16)}/${compactRevision}`;
 
 /**
  * Transient refusals that follow another change. etcd refuses a change until all members have

@@ -15,7 +15,15 @@ import {
 import { reclaimableBytes } from '../../triage/evidence/cluster/storage.js';
 import { confirmationFor } from './confirmation.js';
 import { checkDiskSpace } from './disk-checks.js';
-import { type ClusterPlan, type PlanMember, type PlanResult, type PlanStep, refusePlan } from './plan.js';
+import {
+  type ClusterPlan,
+  noEndpoint,
+  noMemberId,
+  type PlanMember,
+  type PlanResult,
+  type PlanStep,
+  refusePlan,
+} from './plan.js';
 import { checkDefragment, checkReclaimableSpace } from './plan-checks.js';
 import { defragmentPauseMs, estimateSpace } from './space-estimate.js';
 
@@ -44,9 +52,9 @@ export function planDefragment(facts: DefragmentFacts, members: ChosenMembers): 
   if (limits !== undefined) {
     return refusePlan(`only root may defragment: ${limits.inWords}`);
   }
-  const learner = evidence.members.find(
-    ({ id, isLearner }) => isLearner && id !== undefined && members !== 'all' && members.has(id),
-  );
+  const named =
+    members === 'all' ? [] : evidence.members.filter(({ id }) => id !== undefined && members.has(id));
+  const learner = named.find(({ isLearner }) => isLearner);
   if (learner !== undefined) {
     return refusePlan(
       `${memberLabel(learner)} is a learner, and a learner refuses to be defragmented: promote it first`,
@@ -56,13 +64,10 @@ export function planDefragment(facts: DefragmentFacts, members: ChosenMembers): 
   if (evidence.clusterId === undefined || chosen.length === 0) {
     return refusePlan(describeMissingMembers(evidence));
   }
-  const missing = members === 'all' ? 0 : members.size - chosen.length;
-  if (missing > 0) {
-    const asked = evidence.members.filter(
-      ({ id }) => members !== 'all' && id !== undefined && members.has(id),
-    );
+  if (members !== 'all' && chosen.length < members.size) {
+    const missing = members.size - chosen.length;
     return refusePlan(
-      describeRefusal(asked) ??
+      describeRefusal(named) ??
         `${formatCount(missing, 'chosen member')} ${missing === 1 ? 'does' : 'do'} not respond`,
     );
   }
@@ -97,11 +102,14 @@ function titleOf(chosen: readonly RespondingMember[]): string {
     : `Defragment ${formatCount(chosen.length, 'member')}`;
 }
 
+/** Returns the chosen voters that respond, with the leader last. */
 function orderMembers(evidence: ClusterEvidence, members: ChosenMembers): readonly RespondingMember[] {
   const leader = findRespondingLeader(evidence);
-  return findRespondingMembers(evidence)
-    .filter(({ member, status }) => !member.isLearner && (members === 'all' || members.has(status.memberId)))
-    .toSorted((a, b) => Number(a.status === leader?.status) - Number(b.status === leader?.status));
+  const isLeader = ({ status }: RespondingMember): boolean => status === leader?.status;
+  const chosen = findRespondingMembers(evidence).filter(
+    ({ member, status }) => !member.isLearner && (members === 'all' || members.has(status.memberId)),
+  );
+  return [...chosen.filter((each) => !isLeader(each)), ...chosen.filter(isLeader)];
 }
 
 function planSteps(
@@ -133,11 +141,11 @@ export function findSuccessor(evidence: ClusterEvidence, leader: RespondingMembe
     return toPlanMember(best);
   }
   const connected = findVoters(evidence).find(({ contact }) => contact?.isConnected === true);
-  return connected && { id: connected.id ?? 0n, name: memberLabel(connected), endpoint: '' };
+  return connected && { id: connected.id ?? noMemberId, name: memberLabel(connected), endpoint: noEndpoint };
 }
 
 function toPlanMember({ member, status }: RespondingMember): PlanMember {
-  return { id: status.memberId, name: memberLabel(member), endpoint: member.endpoint ?? '' };
+  return { id: status.memberId, name: memberLabel(member), endpoint: member.endpoint ?? noEndpoint };
 }
 
 function describeEffects(

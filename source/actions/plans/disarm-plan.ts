@@ -14,10 +14,18 @@ import {
   labelOf,
   memberLabel,
 } from '../../triage/evidence/cluster/responding-members.js';
-import { alarmsOf, fullRatio, measureQuotaUse } from '../../triage/evidence/cluster/storage.js';
+import { alarmsOf, fullRatio, measureKnownUse } from '../../triage/evidence/cluster/storage.js';
 import { listPlanMembers } from './compact-plan.js';
 import { confirmationFor } from './confirmation.js';
-import { type ClusterStep, type PlanCheck, type PlanMember, type PlanResult, refusePlan } from './plan.js';
+import {
+  type ClusterStep,
+  noEndpoint,
+  noMemberId,
+  type PlanCheck,
+  type PlanMember,
+  type PlanResult,
+  refusePlan,
+} from './plan.js';
 import {
   cautionCheck,
   checkCorruptAlarm,
@@ -70,8 +78,8 @@ export function planDisarm({ evidence, contextName }: DisarmFacts, kind: AlarmKi
 }
 
 function memberOf(evidence: ClusterEvidence, { memberId }: AlarmEvidence): PlanMember {
-  const name = memberId === 0n ? 'the cluster' : labelOf(evidence, memberId);
-  return { id: memberId, name, endpoint: '' };
+  const name = memberId === noMemberId ? 'the cluster' : labelOf(evidence, memberId);
+  return { id: memberId, name, endpoint: noEndpoint };
 }
 
 function noSpaceSentences(names: string): readonly string[] {
@@ -133,20 +141,18 @@ function checkMemberQuota(member: MemberEvidence, isReclaimed: boolean): PlanChe
   if (!member.status.known) {
     return cautionCheck(`${describeRefusal([member]) ?? `${name} does not respond`}: it may still be full`);
   }
-  const use = measureQuotaUse({ member, status: member.status.value });
-  if (use === undefined || use.assumed) {
+  const use = measureKnownUse({ member, status: member.status.value });
+  if (use === undefined) {
     return cautionCheck(`the quota of ${name} is not known: it may still be full`);
   }
   const text = `${name} uses ${percent(use.ratio)} of its quota`;
+  if (use.ratio >= fullRatio && isReclaimed) {
+    const advice =
+      'delete keys that are not needed, revoke unused leases, keep less history, or raise the quota';
+    return { ...failCheck(`${text}: ${advice}`), isFinal: true };
+  }
   if (use.ratio >= fullRatio) {
-    return isReclaimed
-      ? {
-          ...failCheck(
-            `${text}: delete keys that are not needed, revoke unused leases, keep less history, or raise the quota`,
-          ),
-          isFinal: true,
-        }
-      : failCheck(`${text}: compact and defragment first`);
+    return failCheck(`${text}: compact and defragment first`);
   }
   return use.ratio >= nearlyFullRatio ? cautionCheck(`${text}: it will soon be full again`) : passCheck(text);
 }

@@ -98,20 +98,19 @@ function countSupporters(evidence: ClusterEvidence, members: readonly MemberEvid
 }
 
 /** Says what a removal does to the quorum, as `2 of 3 voters respond; removing m3 leaves 2 of 2; …`. */
-function describeRemoval({ id, name }: PlanMember, evidence: ClusterEvidence): string {
-  const { voters, responding, left, leftResponding, needed } = measureRemoval(evidence, id);
-  const spare = leftResponding - needed;
-  const then =
-    spare < 0
-      ? `${needed} ${needed === 1 ? 'is' : 'are'} needed`
-      : spare === 0
-        ? 'then none may fail'
-        : `then ${spare} may fail`;
-  return `${responding} of ${voters} voters respond; removing ${name} leaves ${leftResponding} of ${left}; ${then}`;
+function describeRemoval(
+  name: string,
+  { voters, responding, left, leftResponding, needed }: Removal,
+): string {
+  const counts = `${responding} of ${voters} voters respond; removing ${name} leaves ${leftResponding} of ${left}`;
+  if (leftResponding < needed) {
+    return `${counts}; ${needed} ${needed === 1 ? 'is' : 'are'} needed`;
+  }
+  return `${counts}; then ${leftResponding === needed ? 'none' : leftResponding - needed} may fail`;
 }
 
-function checkRemoval(evidence: ClusterEvidence, planned: PlanMember): readonly PlanCheck[] {
-  const { id, name } = planned;
+/** A voter may leave only if the voters that stay have a quorum of the smaller cluster. */
+function checkRemoval(evidence: ClusterEvidence, { id, name }: PlanMember): readonly PlanCheck[] {
   const member = evidence.members.find((each) => each.id === id);
   if (member !== undefined && listLeftOverMembers(evidence).includes(member)) {
     return checkLeftOver(evidence, name);
@@ -119,16 +118,18 @@ function checkRemoval(evidence: ClusterEvidence, planned: PlanMember): readonly 
   if (member === undefined || member.isLearner) {
     return [passCheck(`${name} has no vote`)];
   }
-  const { left, leftResponding, needed } = measureRemoval(evidence, id);
-  if (left === 0) {
+  const removal = measureRemoval(evidence, id);
+  if (removal.left === 0) {
     return [failCheck(`${name} is the only voting member`)];
   }
-  const arithmetic = describeRemoval(planned, evidence);
-  // Removing a lost member costs no margin.
+  const text = describeRemoval(name, removal);
+  const keepsQuorum = removal.leftResponding >= removal.needed;
+  const isLost = !isRunning(member) && !isOutOfReach(member);
   const staying = findVoters(evidence).filter((each) => each !== member);
   return [
-    ...(isRunning(member) || isOutOfReach(member) || leftResponding < needed ? checkInReach(staying) : []),
-    leftResponding >= needed ? passCheck(arithmetic) : failCheck(arithmetic),
+    // Removing a lost member costs no margin, so this host need not reach the voters that stay.
+    ...(isLost && keepsQuorum ? [] : checkInReach(staying)),
+    keepsQuorum ? passCheck(text) : failCheck(text),
     ...checkIsLost(evidence, member),
   ];
 }
@@ -262,8 +263,8 @@ export function findSilentVoter(evidence: ClusterEvidence): MemberEvidence | und
 }
 
 /**
- * A member is restarted to use its new URL, and is lost if the URL is wrong. The others have to do without it
- * then, unless it is proven to be lost already.
+ * A member is restarted to use its new URL, and is lost if the URL is wrong. So the other voters must have a quorum
+ * without the member.
  */
 function checkUpdate(evidence: ClusterEvidence, { id, name }: PlanMember): PlanCheck {
   const voters = findVoters(evidence);
@@ -277,12 +278,18 @@ function checkUpdate(evidence: ClusterEvidence, { id, name }: PlanMember): PlanC
   const staying = voters.filter((each) => each !== member);
   const [others, needed] = [countSupporters(evidence, staying), quorumSize(voters.length)];
   const text = `${others} of ${voters.length} voters respond without ${name}, ${needed} ${needed === 1 ? 'is' : 'are'} needed while it restarts`;
-  if (isRunning(member)) {
-    return checkInReach(staying)[0] ?? (others >= needed ? passCheck(text) : failCheck(text));
+  const [outOfReach] = checkInReach(staying);
+  // The cluster gives up a working vote, so this host must see that the other voters keep up.
+  if (isRunning(member) && outOfReach !== undefined) {
+    return outOfReach;
   }
   if (others >= needed) {
     return passCheck(text);
   }
+  if (isRunning(member)) {
+    return failCheck(text);
+  }
+  // Too few voters respond here. If the member is down and a linearizable read works, the others have a quorum anyway.
   const isDown = member.contact?.isConnected === false || !mayRun(evidence, member);
   return isDown && evidence.quorumRead.known
     ? passCheck(`the quorum works without ${name}, which has no peer connection`)
@@ -316,7 +323,7 @@ export function checkLeaderMove(evidence: ClusterEvidence, to: PlanMember): read
   ];
 }
 
-/** Says who leads instead, when the leader is no longer the one of the plan. */
+/** Returns the name of the present leader, if the plan has expected another leader. */
 export function findOtherLeader(evidence: ClusterEvidence, from: PlanMember): string | undefined {
   const leader = findRespondingLeader(evidence)?.member;
   return leader === undefined || leader.id === from.id ? undefined : memberLabel(leader);

@@ -33,6 +33,8 @@ import type { RememberedMember } from './new-member-log.js';
 import {
   type ClusterPlan,
   type NewMember,
+  noEndpoint,
+  noMemberId,
   type PlanCheck,
   type PlanMember,
   type PlanResult,
@@ -53,8 +55,7 @@ export interface MembershipFacts {
 export function planRemoval(facts: MembershipFacts, member: MemberEvidence): PlanResult {
   const { evidence } = facts;
   const move = planHandOver(evidence, member);
-  // A successor that cannot be reached from this host has no endpoint.
-  const through = move?.to.endpoint === '' ? undefined : (move?.to ?? findOtherLeader(evidence, member));
+  const through = move === undefined ? findOtherLeader(evidence, member) : findReachableSuccessor(move);
   const step = { kind: 'remove-member', member: toPlanMember(member), through } as const;
   const left = findVoters(omitLeftOverMembers(evidence)).filter((each) => each !== member);
   return buildPlan(facts, {
@@ -84,14 +85,17 @@ function findOtherLeader(evidence: ClusterEvidence, member: MemberEvidence): Pla
 
 type LeaderMove = Extract<PlanStep, { readonly kind: 'move-leader' }>;
 
-/** Without a hand-over, nothing could be written until the others have elected a new leader. */
+const findReachableSuccessor = ({ to }: LeaderMove): PlanMember | undefined =>
+  to.endpoint === noEndpoint ? undefined : to;
+
+/** Without a hand-over, nothing could be written until the other voters have elected a new leader. */
 function planHandOver(evidence: ClusterEvidence, member: MemberEvidence): LeaderMove | undefined {
   const leader = findRespondingLeader(evidence);
-  const successor =
-    leader?.member === member && leader !== undefined ? findSuccessor(evidence, leader) : undefined;
-  return successor === undefined
-    ? undefined
-    : { kind: 'move-leader', from: toPlanMember(member), to: successor };
+  if (leader?.member !== member) {
+    return undefined;
+  }
+  const successor = findSuccessor(evidence, leader);
+  return successor && { kind: 'move-leader', from: toPlanMember(member), to: successor };
 }
 
 /** @param waits true to wait until the learner has caught up, instead of refusing to promote it */
@@ -144,7 +148,7 @@ export function recallMember(
   { name, peerUrls, clientUrls }: MemberEvidence,
 ): { readonly member: NewMember; readonly clientUrls: readonly string[] } {
   const known = remembered.find(({ member }) => sharePeerUrl(member, { peerUrls }));
-  const [likely = []] = [clientUrls, known?.clientUrls ?? []].filter(({ length }) => length > 0);
+  const likely = clientUrls.length > 0 ? clientUrls : (known?.clientUrls ?? []);
   return {
     member: { name: name || (known?.member.name ?? makeUpName(evidence, peerUrls)), peerUrls },
     clientUrls: likely.length > 0 ? likely : guessClientUrls(evidence, peerUrls),
@@ -306,5 +310,5 @@ export function buildPlan(
 }
 
 export function toPlanMember(member: MemberEvidence): PlanMember {
-  return { id: member.id ?? 0n, name: memberLabel(member), endpoint: member.endpoint ?? '' };
+  return { id: member.id ?? noMemberId, name: memberLabel(member), endpoint: member.endpoint ?? noEndpoint };
 }

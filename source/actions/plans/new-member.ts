@@ -24,6 +24,9 @@ export function parsePeerUrls(text: string): readonly string[] | undefined {
   return urls.every((url) => parsePeerUrl(url) !== undefined) ? urls : undefined;
 }
 
+/** A negative `--quota-backend-bytes` turns the quota off. */
+const noQuotaFlag = -1;
+
 /**
  * Returns the `--quota-backend-bytes` of a new member: the largest quota that a member reports, unless that is etcd's
  * default. A member whose quota is smaller than the database raises NOSPACE, which stops the writes of all.
@@ -31,10 +34,14 @@ export function parsePeerUrls(text: string): readonly string[] | undefined {
 export function findQuotaFlag(evidence: ClusterEvidence): number | undefined {
   const quotas = findRespondingMembers(evidence).map(({ status }) => status.quota);
   if (quotas.some(({ kind }) => kind === 'none')) {
-    return -1;
+    return noQuotaFlag;
   }
-  const largest = Math.max(0, ...quotas.map((quota) => (quota.kind === 'reported' ? quota.bytes : 0)));
-  return largest === 0 || largest === defaultQuotaBytes ? undefined : largest;
+  const reported = quotas.flatMap((quota) => (quota.kind === 'reported' ? quota.bytes : []));
+  if (reported.length === 0) {
+    return undefined;
+  }
+  const largest = Math.max(...reported);
+  return largest === defaultQuotaBytes ? undefined : largest;
 }
 
 /** Returns the host of a URL. */

@@ -77,13 +77,11 @@ function checkRunning(evidence: ClusterEvidence): readonly PlanCheck[] {
     ...evidence,
     members: evidence.members.filter((each) => !connected.includes(each)),
   });
-  return connected.length === 0 || others.result === 'failed'
-    ? [others]
-    : [
-        cautionCheck(
-          `${formatList(connected.map(memberLabel))}: connected, but only etcdscope on a member's own host can see its lag and defragment it`,
-        ),
-      ];
+  if (connected.length === 0 || others.result === 'failed') {
+    return [others];
+  }
+  const text = `${formatList(connected.map(memberLabel))}: connected, but only etcdscope on a member's own host can see its lag and defragment it`;
+  return [cautionCheck(text)];
 }
 
 /** Fails while it is not clear which of several clusters is the real one. */
@@ -148,20 +146,24 @@ export function checkResponding(evidence: ClusterEvidence): PlanCheck {
     );
   }
   const silent = findVoters(evidence).filter(({ status }) => !status.known);
+  if (silent.length === 0) {
+    return passCheck('all voting members respond');
+  }
+  // A voter that may be down matters more than a voter behind a tunnel.
   const down = silent.filter((member) => !isOutOfReach(member));
-  return silent.length > 0
-    ? failCheck(describeRefusal(down.length > 0 ? down : silent) ?? describeSilence(down))
-    : passCheck('all voting members respond');
+  return failCheck(describeRefusal(down.length > 0 ? down : silent) ?? describeSilence(down));
 }
 
 /** Only a missing peer connection shows that a member is down: a firewall looks the same from here. */
 function describeSilence(silent: readonly MemberEvidence[]): string {
   const names = formatList(silent.map(memberLabel));
-  const urls = formatList(silent.flatMap(({ endpoint }) => endpoint ?? []).map((url) => safeText(url)));
-  const isDown = urls === '' || silent.every(({ contact }) => contact?.isConnected === false);
-  return silent.length === 1
-    ? `${names} does not respond${isDown ? ':' : ` at ${urls}: if it is down,`} start or replace it first`
-    : `${names} do not respond${isDown ? ':' : ` at ${urls}: if they are down,`} start them first`;
+  const urls = silent.flatMap(({ endpoint }) => endpoint ?? []).map((url) => safeText(url));
+  const [verb, subject, advice] =
+    silent.length === 1 ? ['does', 'it is', 'start or replace it'] : ['do', 'they are', 'start them'];
+  if (urls.length === 0 || silent.every(({ contact }) => contact?.isConnected === false)) {
+    return `${names} ${verb} not respond: ${advice} first`;
+  }
+  return `${names} ${verb} not respond at ${formatList(urls)}: if ${subject} down, ${advice} first`;
 }
 
 /**
@@ -220,10 +222,10 @@ export function checkReclaimableSpace(
 ): readonly PlanCheck[] {
   const chosen = findRespondingMembers(evidence).filter(({ status }) => ids.has(status.memberId));
   const bytes = chosen.map(reclaimableBytes);
-  if (bytes.some((each) => each === undefined)) {
+  if (!bytes.every((each) => each !== undefined)) {
     return [];
   }
-  const total = bytes.reduce<number>((sum, each) => sum + (each ?? 0), 0);
+  const total = bytes.reduce((sum, each) => sum + each, 0);
   return total < worthwhileBytes ? [cautionCheck(`only ${byteSize(total)} can be freed`)] : [];
 }
 

@@ -190,7 +190,7 @@ export type ClusterStep =
     }
   | { readonly kind: 'move-leader'; readonly from: PlanMember; readonly to: PlanMember }
   /**
-   * The member may have been removed. Id 0 stands for an alarm that names no member. Without a member, the
+   * The member may have been removed. `noMemberId` stands for an alarm that names no member. Without a member, the
    * alarms of this kind are cleared that are raised when the step begins.
    */
   | {
@@ -429,6 +429,12 @@ export interface StoredBefore {
   /** 0 for no lease. */
   readonly lease: bigint;
 }
+
+/** etcd gives no member this id. It stands for an id that is not known, or not assigned yet. */
+export const noMemberId = 0n;
+
+/** Stands for the endpoint of a member that this host cannot reach, or that the step does not ask. */
+export const noEndpoint = '';
 
 export interface PlanMember {
   readonly id: bigint;

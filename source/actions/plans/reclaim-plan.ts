@@ -18,7 +18,7 @@ import {
   memberLabel,
   type RespondingMember,
 } from '../../triage/evidence/cluster/responding-members.js';
-import { hasAlarm, measureQuotaUse, reclaimableBytes } from '../../triage/evidence/cluster/storage.js';
+import { hasAlarm, measureKnownUse, reclaimableBytes } from '../../triage/evidence/cluster/storage.js';
 import { listPlanMembers } from './compact-plan.js';
 import type { DatedTarget } from './compact-target.js';
 import { confirmationFor } from './confirmation.js';
@@ -227,20 +227,19 @@ const sameSizePart = 0.9;
 function isFragmented(responding: RespondingMember, largestBytes: number): boolean {
   const { status } = responding;
   if (status.alarms.some(({ alarm }) => alarm === 'NOSPACE')) {
-    const use = measureQuotaUse(responding);
-    return use === undefined || use.assumed
-      ? status.dbSize >= largestBytes * sameSizePart
-      : use.ratio >= nearlyFullPart;
+    const use = measureKnownUse(responding);
+    return use === undefined ? status.dbSize >= largestBytes * sameSizePart : use.ratio >= nearlyFullPart;
   }
   return hasFreePages(status);
 }
 
 /** Only a caution, because the size is an estimate. */
-function checkLiveValues(evidence: ClusterEvidence, liveBytes = 0): readonly PlanCheck[] {
-  const shares = findRespondingMembers(evidence)
-    .map(measureQuotaUse)
-    .map((use) => (use === undefined || use.assumed ? 0 : liveBytes / use.bytes));
-  const share = Math.max(...shares);
+function checkLiveValues(evidence: ClusterEvidence, liveBytes: number | undefined): readonly PlanCheck[] {
+  const quotas = findRespondingMembers(evidence).flatMap((each) => measureKnownUse(each)?.bytes ?? []);
+  if (liveBytes === undefined || quotas.length === 0) {
+    return [];
+  }
+  const share = liveBytes / Math.min(...quotas);
   const text = message`current values alone take about ${percent(share)} of the quota, so this may not end the alarm: first delete what is not needed. ${onExamined('del', 'PREFIX', '--prefix')} works during the alarm; it takes --bypass-kubernetes for objects that kubectl cannot delete`;
   return share < mostlyLivePart ? [] : [cautionCheck(text)];
 }
@@ -270,11 +269,11 @@ function describeDefragment(evidence: ClusterEvidence, steps: readonly ClusterSt
 /** Returns one text for each member, such as `m1: 2.1 GB, 99 % of its quota, 400 MB free inside`. */
 function describeFiles(evidence: ClusterEvidence): readonly string[] {
   return findRespondingMembers(evidence).map((responding) => {
-    const use = measureQuotaUse(responding);
+    const use = measureKnownUse(responding);
     const free = reclaimableBytes(responding);
     const parts = [
       byteSize(responding.status.dbSize),
-      ...(use === undefined || use.assumed ? [] : [`${percent(use.ratio)} of its quota`]),
+      ...(use === undefined ? [] : [`${percent(use.ratio)} of its quota`]),
       ...(free === undefined ? [] : [`${byteSize(free)} free inside`]),
     ];
     return `${memberLabel(responding.member)}: ${parts.join(', ')}`;

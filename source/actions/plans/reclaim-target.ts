@@ -3,7 +3,7 @@
 import { revisionsToKeep } from '../../triage/evidence/cluster/default-arguments.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../../triage/evidence/cluster/responding-members.js';
-import { hasAlarm, measureQuotaUse } from '../../triage/evidence/cluster/storage.js';
+import { hasAlarm, measureKnownUse } from '../../triage/evidence/cluster/storage.js';
 import { type DatedTarget, type RevisionRange, resolveTarget, tenthOf } from './compact-target.js';
 
 interface SpaceFacts {
@@ -34,38 +34,49 @@ export function chooseCompaction(
   if (resolved.kind !== 'revision') {
     return undefined;
   }
-  const dropped = resolved.revision - range.oldest;
-  const kept = range.newest - resolved.revision;
-  const isWorthwhile =
-    hasAlarm(facts.evidence, 'NOSPACE') ||
-    dropped > Math.max(worthwhileRevisions, kept * worthwhilePart) ||
-    (dropped > testWriteRevisions && isLarge(facts, dropped / (dropped + kept)));
-  return isWorthwhile ? resolved.revision : undefined;
+  const { revision } = resolved;
+  // A full cluster needs every byte.
+  if (hasAlarm(facts.evidence, 'NOSPACE')) {
+    return revision;
+  }
+  const [dropped, kept] = [revision - range.oldest, range.newest - revision];
+  if (dropped > worthwhileRevisions && dropped > kept * worthwhilePart) {
+    return revision;
+  }
+  // A few revisions are worth it only if they are large, and are not just the test write of an earlier run.
+  return dropped > testWriteRevisions && isLarge(facts, dropped / (dropped + kept)) ? revision : undefined;
 }
 
+/** Returns the number of revisions to keep if the operator has named no target. */
 function chooseKept(facts: SpaceFacts, range: RevisionRange): number {
   const { evidence } = facts;
   const usual = revisionsToKeep(evidence);
   const readable = range.newest - range.oldest;
-  // A second run finds what the first has kept. Under NOSPACE, the sizes do not show that compaction yet.
+  // A second run finds the history that the first run kept. Under NOSPACE, the sizes do not show that compaction yet.
   const isSecondRun = readable >= usual && readable <= usual + testWriteRevisions;
   if (isSecondRun && (hasAlarm(evidence, 'NOSPACE') || !isNearlyFull(evidence))) {
     return usual;
   }
-  return isLarge(facts, Math.min(1, usual / readable)) ? Math.min(usual, tenthOf(range)) : usual;
+  // If the usual history would itself be large, only a tenth of the readable history stays.
+  const keptShare = usual >= readable ? 1 : usual / readable;
+  return isLarge(facts, keptShare) ? Math.min(usual, tenthOf(range)) : usual;
 }
 
-/** Estimates whether a share of the history takes much of the database. In a nearly full database, all data counts. */
-function isLarge({ evidence, liveBytes = 0 }: SpaceFacts, share: number): boolean {
+/** Estimates whether a share of the history takes much of the database. */
+function isLarge({ evidence, liveBytes }: SpaceFacts, share: number): boolean {
   const usedBytes = Math.min(
     ...findRespondingMembers(evidence).map(({ status }) => status.dbSizeInUse ?? status.dbSize),
   );
-  const isTight = hasAlarm(evidence, 'NOSPACE') || isNearlyFull(evidence);
-  const historyBytes = isTight ? usedBytes : usedBytes - liveBytes / mostlyLivePart;
-  return historyBytes * share >= Math.max(isTight ? 0 : worthwhileBytes, usedBytes * largePart);
+  const largeBytes = usedBytes * largePart;
+  // In a nearly full database, all data counts as history, and no gain is too small.
+  if (hasAlarm(evidence, 'NOSPACE') || isNearlyFull(evidence)) {
+    return usedBytes * share >= largeBytes;
+  }
+  const historyBytes = liveBytes === undefined ? usedBytes : usedBytes - liveBytes / mostlyLivePart;
+  return historyBytes * share >= Math.max(worthwhileBytes, largeBytes);
 }
 
 const isNearlyFull = (evidence: ClusterEvidence): boolean =>
   findRespondingMembers(evidence)
-    .map(measureQuotaUse)
-    .some((use) => use !== undefined && !use.assumed && use.ratio >= nearlyFullPart);
+    .map(measureKnownUse)
+    .some((use) => use !== undefined && use.ratio >= nearlyFullPart);

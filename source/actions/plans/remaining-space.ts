@@ -25,13 +25,14 @@ export function describeRemainingSpace(
     return undefined;
   }
   const [fullest] = sizes
-    .map((change) => measureShare(evidence, change))
+    .flatMap((change) => measureShare(evidence, change) ?? [])
     .toSorted((a, b) => b.share - a.share);
   if (fullest === undefined || fullest.share < nearlyFullPart) {
     return undefined;
   }
-  const { usage, revisions, currentBytes = 0 } = remaining;
-  const isHistory = revisions > testWriteRevisions && currentBytes < fullest.bytes * mostlyLivePart;
+  const { usage, revisions, currentBytes } = remaining;
+  const isMostlyLive = currentBytes !== undefined && currentBytes >= fullest.bytes * mostlyLivePart;
+  const isHistory = revisions > testWriteRevisions && !isMostlyLive;
   const state = `${fullest.member} still uses ${percent(fullest.share)} of its ${fullest.limit}.`;
   const advise = (next: string, command: TypedCommand): SpaceAdvice => ({
     text: joinTexts([state, ...usage, next], ' '),
@@ -52,6 +53,7 @@ export function describeRemainingSpace(
     : advise('Raise the quota, or delete keys and free the space again. To find the keys', onExamined('du'));
 }
 
+/** Returns undefined if nothing shows the member's limit. */
 function measureShare(evidence: ClusterEvidence, { member, before, after }: SizeChange) {
   const responding = findRespondingMembers(evidence).find((each) => memberLabel(each.member) === member);
   const quota = responding && measureKnownUse(responding)?.bytes;
@@ -60,6 +62,7 @@ function measureShare(evidence: ClusterEvidence, { member, before, after }: Size
     return { member, bytes, share: bytes / quota, limit: 'quota' };
   }
   // Before etcd 3.6, the status has no quota. A file that has raised the alarm was about as large.
-  const share = hasAlarm(evidence, 'NOSPACE') ? bytes / before.dbSize : 0;
-  return { member, bytes, share, limit: 'former size' };
+  return hasAlarm(evidence, 'NOSPACE')
+    ? { member, bytes, share: bytes / before.dbSize, limit: 'former size' }
+    : undefined;
 }

@@ -38,6 +38,7 @@ import {
 import { findNewMember, guessClientUrls, sharePeerUrl } from './new-member.js';
 import {
   type NewMember,
+  noMemberId,
   type PlanCheck,
   type PlanResult,
   type PlanStep,
@@ -63,7 +64,7 @@ export function planReplacement(
   }
   if (lost.isLearner && (by === undefined || sharePeerUrl(by, lost))) {
     const { member, clientUrls } = recallMember(facts, lost);
-    return resumeReplacement(facts, { old: { id: 0n, name: member.name }, member, clientUrls });
+    return resumeReplacement(facts, { old: { id: noMemberId, name: member.name }, member, clientUrls });
   }
   if (!isRunning(lost) && mayVoteUnpublished(facts.evidence, lost)) {
     return refusePlan(describeStarting(lost));
@@ -77,14 +78,13 @@ export function planReplacement(
   if (!isRunning(lost)) {
     return planFromStart(facts, lost, describeReplacement(facts.evidence, lost, member));
   }
-  return sharePeerUrl(member, lost)
-    ? {
-        kind: 'needless',
-        reason: `${name} ${lost.status.known ? 'responds' : 'runs'} and votes: it is not lost`,
-      }
-    : refusePlan(
-        `${name} still responds. To move it to another host, add the new member first, promote it, and then remove ${name}`,
-      );
+  if (sharePeerUrl(member, lost)) {
+    const state = lost.status.known ? 'responds' : 'runs';
+    return { kind: 'needless', reason: `${name} ${state} and votes: it is not lost` };
+  }
+  return refusePlan(
+    `${name} still responds. To move it to another host, add the new member first, promote it, and then remove ${name}`,
+  );
 }
 
 /**
@@ -99,7 +99,7 @@ export function planInterrupted(
 ): PlanResult | undefined {
   const { evidence, remembered } = facts;
   if (by !== undefined) {
-    const old = { id: 0n, name };
+    const old = { id: noMemberId, name };
     const clientUrls = guessClientUrls(evidence, by.peerUrls);
     return resumeReplacement(facts, { old, member: by, clientUrls });
   }
@@ -112,7 +112,7 @@ export function planInterrupted(
 
 function describeReplacement(
   evidence: ClusterEvidence,
-  { id = 0n, name, peerUrls, clientUrls }: MemberEvidence,
+  { id = noMemberId, name, peerUrls, clientUrls }: MemberEvidence,
   member: NewMember,
 ): Replacement {
   const isSame = sharePeerUrl({ peerUrls }, member) && clientUrls.length > 0;
@@ -174,7 +174,7 @@ function resumeReplacement(facts: MembershipFacts, replacement: Replacement): Pl
   const joining = planJoining(evidence, member, clientUrls);
   const add = joining.steps.find((step) => step.kind === 'add-member');
   // A learner need not have replaced anyone.
-  const isLearnerItself = found !== undefined && replacement.old.id === 0n;
+  const isLearnerItself = found !== undefined && replacement.old.id === noMemberId;
   const removal = isLearnerItself ? '' : `${safeText(replacement.old.name)} is removed already. `;
   return buildPlan(facts, {
     action: 'replace-member',
@@ -234,15 +234,14 @@ function checkOthers(
   ];
 }
 
-/** A member that was not probed counts as lost only if the metrics of the others could show that it runs. */
+/** A member that was not probed counts as lost only if the other members' metrics could show that it runs. */
 function checkProbed(evidence: ClusterEvidence, lost: MemberEvidence): readonly PlanCheck[] {
-  const { id = 0n, status, contact } = lost;
-  const isObserved = contact !== undefined || findMeasuredMembers(evidence).length > 0;
-  return status.known || isObserved || !mayBeHealthy(status.why)
-    ? []
-    : [
-        failCheck(
-          message`nothing shows that ${memberLabel(lost)} is lost: if it is, run "${onExamined('member', 'remove', hexId(id))}", and then add the new member`,
-        ),
-      ];
+  const { id = noMemberId, status, contact } = lost;
+  const isProbed = status.known || !mayBeHealthy(status.why);
+  const isObservedByPeers = contact !== undefined || findMeasuredMembers(evidence).length > 0;
+  if (isProbed || isObservedByPeers) {
+    return [];
+  }
+  const text = message`nothing shows that ${memberLabel(lost)} is lost: if it is, run "${onExamined('member', 'remove', hexId(id))}", and then add the new member`;
+  return [failCheck(text)];
 }

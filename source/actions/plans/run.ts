@@ -175,20 +175,17 @@ async function runSteps(
   const steps: StepResult[] = [];
   const isDropped = (): boolean => findDropReason(stop) !== undefined;
   const isStopAsked = (): boolean => stop.aborted && !isDropped();
-  const endRun = (outcome: RunResult['outcome'], message: string, obstacle?: StepObstacle): RunResult => ({
-    outcome,
-    message:
-      outcome === 'done' ||
-      isDropped() ||
-      obstacle?.kind === 'obsolete' ||
-      obstacle?.kind === 'unproven' ||
-      steps.at(-1)?.keys?.isComplete === true
-        ? message
-        : addRestartAdvice(message, plan),
-    steps,
-    auditPath: ports.audit.path,
-    ...(obstacle?.kind === 'unproven' && steps.length === 0 && { isUnproven: true }),
-  });
+  const endRun = (outcome: RunResult['outcome'], message: string, obstacle?: StepObstacle): RunResult => {
+    const isNothingLeft = outcome === 'done' || steps.at(-1)?.keys?.isComplete === true;
+    const isPlanOutdated = isDropped() || obstacle?.kind === 'obsolete' || obstacle?.kind === 'unproven';
+    return {
+      outcome,
+      message: isNothingLeft || isPlanOutdated ? message : addRestartAdvice(message, plan),
+      steps,
+      auditPath: ports.audit.path,
+      ...(obstacle?.kind === 'unproven' && steps.length === 0 && { isUnproven: true }),
+    };
+  };
   const endBefore = async (
     step: PlanStep,
     outcome: RunResult['outcome'],
@@ -281,9 +278,9 @@ function limitRate(
   { nowMs }: MaintenancePorts,
   report: (progress: StepReport) => void,
 ): (progress: StepReport) => void {
-  let reportedMs = Number.NEGATIVE_INFINITY;
+  let reportedMs: number | 'never' = 'never';
   return (progress) => {
-    if (nowMs() - reportedMs >= progressPauseMs) {
+    if (reportedMs === 'never' || nowMs() - reportedMs >= progressPauseMs) {
       reportedMs = nowMs();
       report(progress);
     }
@@ -403,10 +400,15 @@ async function attemptStep(step: PlanStep, run: StepRun): Promise<PerformedStep>
     return await kindOf(step).perform(step, run);
   } catch (error) {
     // Every failure needs its line in the audit log, also an abort and an internal error.
-    const isAbort = run.stop.aborted && !(error instanceof ExpectedError);
-    const message = isAbort ? describeStop(run.stop) : safeText(explainError(error));
-    const mayBeApplied = error instanceof UnknownOutcomeError || !(isAbort || error instanceof ExpectedError);
-    return { outcome: 'failed', mayBeApplied, message };
+    if (error instanceof ExpectedError) {
+      const mayBeApplied = error instanceof UnknownOutcomeError;
+      return { outcome: 'failed', mayBeApplied, message: safeText(explainError(error)) };
+    }
+    if (run.stop.aborted) {
+      return { outcome: 'failed', mayBeApplied: false, message: describeStop(run.stop) };
+    }
+    // An internal error does not say how far the step has come.
+    return { outcome: 'failed', mayBeApplied: true, message: safeText(explainError(error)) };
   }
 }
 

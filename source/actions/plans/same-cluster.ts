@@ -68,28 +68,47 @@ export async function findReplacedCluster(
   evidence: ClusterEvidence,
   ports: Ports,
 ): Promise<ClusterChange | undefined> {
-  const connections = planned === undefined ? [] : listNewConnections(planned, evidence);
-  if (identity === undefined || connections.length === 0) {
+  if (identity === undefined || planned === undefined) {
+    return undefined;
+  }
+  // Another cluster can respond only on a new connection.
+  const connections = compareConnections(planned, evidence);
+  if (connections === 'same') {
     return undefined;
   }
   const now = await readIdentity(evidence, ports, identity);
   const { relation, reason, mayBeTwin } = compareClusters(identity, now ?? {}, []);
-  const wentBack = (now?.revision ?? Infinity) < (identity.revision ?? 0);
+  const wentBack =
+    now?.revision !== undefined && identity.revision !== undefined && now.revision < identity.revision;
   if (relation === 'diverged' || relation === 'unrelated' || wentBack) {
     return { kind: 'obsolete', text: describeReplacement(reason) };
   }
-  const hasSample = (identity.history?.puts.length ?? 0) > 0;
-  const hasReconnected = connections.some((sinceMs) => sinceMs !== undefined);
-  return step === steps[0] && hasReconnected && hasSample && (relation === 'unknown' || mayBeTwin === true)
+  // Nothing proves another cluster. A plan that has begun continues, because a half-done change can do more harm.
+  if (step !== steps[0]) {
+    return undefined;
+  }
+  // A doubt needs a certain reconnection, and sampled writes that could have been found again.
+  const hasSample = identity.history !== undefined && identity.history.puts.length > 0;
+  if (connections === 'unknown' || !hasSample) {
+    return undefined;
+  }
+  return relation === 'unknown' || mayBeTwin === true
     ? { kind: 'unproven', text: describeDoubt('none of the writes that it has read was found again') }
     : undefined;
 }
 
-/** Another cluster needs a new connection. Returns the start of each, or undefined for a connection of unknown age. */
-function listNewConnections(before: ClusterEvidence, now: ClusterEvidence): readonly (number | undefined)[] {
-  const list = (evidence: ClusterEvidence) =>
+/** Says whether the connections to the members that respond now are the connections of the earlier probe. */
+function compareConnections(
+  before: ClusterEvidence,
+  now: ClusterEvidence,
+): 'same' | 'reconnected' | 'unknown' {
+  const listStarts = (evidence: ClusterEvidence) =>
     findRespondingMembers(evidence).map(({ status }) => status.connectedSinceMs);
-  return list(now).filter((sinceMs) => sinceMs === undefined || !list(before).includes(sinceMs));
+  const [earlier, present] = [listStarts(before), listStarts(now)];
+  if (present.some((sinceMs) => sinceMs !== undefined && !earlier.includes(sinceMs))) {
+    return 'reconnected';
+  }
+  return present.includes(undefined) ? 'unknown' : 'same';
 }
 
 /** Asks the leader if it responds, because a follower may lag. */

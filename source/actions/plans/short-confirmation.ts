@@ -1,5 +1,5 @@
 import { hasAlarm } from '../../triage/evidence/cluster/storage.js';
-import type { MaintenancePlan, PlanStep, WriteStep } from './plan.js';
+import type { KeysStep, MaintenancePlan, PlanStep, WriteStep } from './plan.js';
 
 export const shortConfirmation = 'y';
 
@@ -8,9 +8,31 @@ function keepsLease({ before, value, lease, ttlSeconds }: WriteStep): boolean {
   if (before === undefined) {
     return true;
   }
-  return value === undefined
-    ? before.lease === 0n
-    : ttlSeconds === undefined && (lease === 'keep' || lease === before.lease);
+  const isDeletion = value === undefined;
+  if (isDeletion) {
+    return before.lease === 0n;
+  }
+  return ttlSeconds === undefined && (lease === 'keep' || lease === before.lease);
+}
+
+function canUndoKeys({ change, effect: { wayBack } }: KeysStep): boolean {
+  // An undelete only creates keys.
+  if (wayBack === 'none') {
+    return change === 'restore';
+  }
+  // `isOnlyCopy` is true if a copy, an import or a move replaces a value, and so perhaps a lease.
+  switch (change) {
+    case 'delete':
+      return wayBack.hasNoLease === true;
+    case 'move':
+      return wayBack.hasNoLease === true && !wayBack.isOnlyCopy;
+    case 'copy':
+    case 'import':
+      return !wayBack.isOnlyCopy;
+    case 'restore':
+      // An undo has no undo.
+      return false;
+  }
 }
 
 /** A new key needs no way back, because a deletion undoes it. */
@@ -18,22 +40,8 @@ function changesOneKeyReversibly(step: PlanStep): boolean {
   switch (step.kind) {
     case 'write':
       return (step.before === undefined || step.effect.wayBack !== 'none') && keepsLease(step);
-    case 'change-keys': {
-      const { wayBack } = step.effect;
-      if (step.details['planned'] !== 1) {
-        return false;
-      }
-      if (wayBack === 'none') {
-        return step.change === 'restore';
-      }
-      if (step.change === 'delete') {
-        return wayBack.hasNoLease === true;
-      }
-      // A write that replaces a value may also replace a lease. A move also deletes its source.
-      const canBeUndone =
-        step.change === 'move' ? wayBack.hasNoLease === true : ['copy', 'import'].includes(step.change);
-      return canBeUndone && !wayBack.isOnlyCopy;
-    }
+    case 'change-keys':
+      return step.details['planned'] === 1 && canUndoKeys(step);
     default:
       return false;
   }

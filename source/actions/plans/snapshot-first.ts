@@ -59,9 +59,10 @@ export function describeSnapshot(
   snapshot: SnapshotChoice,
   [save]: readonly ClusterStep[],
 ): readonly string[] {
+  if (snapshot.kind === 'saved') {
+    return [`Keeps the snapshot ${safeText(snapshot.path)}, which is ${formatAge(snapshot.ageMs)} old.`];
+  }
   return snapshot.kind === 'save' && save?.kind === 'save-snapshot'
     ? [`Saves a snapshot of ${save.member.name} as ${safeText(snapshot.path)}, and verifies its SHA-256.`]
-    : snapshot.kind === 'saved'
-      ? [`Keeps the snapshot ${safeText(snapshot.path)}, which is ${formatAge(snapshot.ageMs)} old.`]
-      : [];
+    : [];
 }

@@ -41,10 +41,8 @@ export function chooseSnapshotSource(evidence: ClusterEvidence): SnapshotSource 
   // The linearizable read may have failed only because an isolated member was asked for it.
   const isMajority = connected.length >= quorumSize(findVoters(evidence).length);
   const isSure = connected.some(maySendData) && (isMajority || evidence.quorumRead.known);
-  const rank = ({ status }: RespondingMember): number =>
-    (raftLag(evidence, status) ?? 0) >= raftLagWarning ? 2 : Number(status.memberId === leader?.id);
   const ranked = isSure
-    ? connected.toSorted((a, b) => rank(a) - rank(b) || a.status.latencyMs - b.status.latencyMs)
+    ? rankConnected(evidence, connected, leader?.id)
     : voters.toSorted((a, b) => b.status.appliedIndex - a.status.appliedIndex);
   const chosen = ranked.find(maySendData);
   if (chosen?.member.endpoint === undefined) {
@@ -58,6 +56,24 @@ export function chooseSnapshotSource(evidence: ClusterEvidence): SnapshotSource 
     endpoint: chosen.member.endpoint,
     doubt: isSure ? undefined : 'no healthy majority responds, so the newest changes may be missing',
   };
+}
+
+/** Puts the followers first, then the leader, and then the members that lag. The fastest member leads each group. */
+function rankConnected(
+  evidence: ClusterEvidence,
+  connected: readonly RespondingMember[],
+  leaderId: bigint | undefined,
+): readonly RespondingMember[] {
+  const byLatency = connected.toSorted((a, b) => a.status.latencyMs - b.status.latencyMs);
+  const groups = Object.groupBy(byLatency, ({ status }) => {
+    const lag = raftLag(evidence, status);
+    if (lag !== undefined && lag >= raftLagWarning) {
+      return 'lagging';
+    }
+    return status.memberId === leaderId ? 'leader' : 'followers';
+  });
+  const { followers = [], leader = [], lagging = [] } = groups;
+  return [...followers, ...leader, ...lagging];
 }
 
 const maySendData = ({ member }: RespondingMember): boolean => member.isOutsideTls !== true;

@@ -19,7 +19,10 @@ export interface KeptSize extends SizeRange {
 
 /** Corrects the sampled size of the current keys, because a sample misses a few large values among many small values. */
 export function correctCurrentBytes(kept: KeptSize | undefined, sampledBytes: number): number {
-  return kept?.isComplete ? kept.currentBytes : Math.max(sampledBytes, kept?.currentBytes ?? 0);
+  if (kept === undefined) {
+    return sampledBytes;
+  }
+  return kept.isComplete ? kept.currentBytes : Math.max(sampledBytes, kept.currentBytes);
 }
 
 /** The largest file of the members, before and after a plan. */
@@ -53,9 +56,10 @@ const findUsedBytes = (files: readonly FileStatus[]): number =>
 const fragmentedMinBytes = 1000 ** 2;
 const fragmentedMinPart = 0.1;
 
-/** True if the free pages are worth a defragmentation, or are not known. */
-export function hasFreePages({ dbSize, dbSizeInUse = 0 }: FileStatus): boolean {
-  return dbSize - dbSizeInUse >= Math.max(fragmentedMinBytes, dbSize * fragmentedMinPart);
+/** True if the free pages are worth a defragmentation. If the bytes in use are unknown, the whole file may be free. */
+export function hasFreePages({ dbSize, dbSizeInUse }: FileStatus): boolean {
+  const freeBytes = dbSizeInUse === undefined ? dbSize : dbSize - dbSizeInUse;
+  return freeBytes >= fragmentedMinBytes && freeBytes >= dbSize * fragmentedMinPart;
 }
 
 /** The middle of such a range is within a fifth of both ends. */
@@ -63,10 +67,13 @@ export const narrowRatio = 1.5;
 
 /** Returns `about 26 MB`, `12 MB to 40 MB`, `at most 142 MB` or `unknown`. */
 export function describeRange(range: SizeRange | undefined): string {
-  if (range?.low === undefined) {
-    return range === undefined ? 'unknown' : `at most ${roundSize(range.high)}`;
+  if (range === undefined) {
+    return 'unknown';
   }
   const { low, high } = range;
+  if (low === undefined) {
+    return `at most ${roundSize(high)}`;
+  }
   return high <= low * narrowRatio
     ? `about ${roundSize((low + high) / 2)}`
     : `${roundSize(low)} to ${roundSize(high)}`;
@@ -81,11 +88,12 @@ export const describeShrinking = ({ before, after }: SpaceEstimate): string =>
 
 /** The history that a compaction drops. */
 export function describeDropped(files: readonly FileStatus[], kept: SizeRange | undefined): string {
+  if (kept?.low === undefined) {
+    return describeRange(undefined);
+  }
   const used = findUsedBytes(files);
-  const low = Math.max(0, used - (kept?.high ?? 0));
-  return describeRange(
-    kept?.low === undefined ? undefined : { low: low || undefined, high: Math.max(0, used - kept.low) },
-  );
+  const low = used > kept.high ? used - kept.high : undefined;
+  return describeRange({ low, high: Math.max(0, used - kept.low) });
 }
 
 /** Less than this is not worth a sentence. */
@@ -98,7 +106,8 @@ export const keepsMostHistory = (
   currentBytes: number | undefined,
 ): boolean =>
   currentBytes !== undefined &&
-  (kept?.low ?? 0) > Math.max(findUsedBytes(files) / 2, currentBytes * 3, notableBytes);
+  kept?.low !== undefined &&
+  kept.low > Math.max(findUsedBytes(files) / 2, currentBytes * 3, notableBytes);
 
 /** The number of bytes that a member rewrites in a second, on a slow SSD. */
 const rewriteBytesPerSecond = 100 * 1000 ** 2;

@@ -64,12 +64,14 @@ export class StepGate {
     reportObstacle: (obstacle?: Text) => void,
   ): Promise<StepObstacle | undefined> {
     const stop = this.#stop;
-    const obstacle = stop.aborted
-      ? undefined
-      : await this.#wait(step, reportObstacle).catch((error: unknown) =>
-          findDropReason(stop) === undefined ? Promise.reject(error) : undefined,
-        );
-    return findDropReason(stop) ?? obstacle;
+    if (stop.aborted) {
+      return findDropReason(stop);
+    }
+    // If the plan is dropped during the wait, that reason replaces any obstacle or error.
+    return this.#wait(step, reportObstacle).then(
+      (obstacle) => findDropReason(stop) ?? obstacle,
+      (error: unknown) => findDropReason(stop) ?? Promise.reject(error),
+    );
   }
 
   async #wait(step: PlanStep, reportObstacle: (obstacle?: Text) => void): Promise<StepObstacle | undefined> {
@@ -79,6 +81,7 @@ export class StepGate {
       return undefined;
     }
     const startMs = ports.nowMs();
+    // A replacement or a rejoin removes a member only because it is lost. A plain removal also takes a running member.
     const lost = action !== 'remove-member' && step.kind === 'remove-member' ? step.member : undefined;
     reportObstacle();
     for (let silent = this.#listSilent(effects); ; silent = []) {
@@ -88,12 +91,12 @@ export class StepGate {
         return { kind: 'obsolete', text: `${lost.name} runs again, so it is not lost and stays a member` };
       }
       const waitedMs = ports.nowMs() - startMs;
-      const mayReturn = lost !== undefined && action === 'replace-member' && waitedMs < absenceMinMs;
-      const obstacle =
-        (await this.#findObstacle(step, effects, evidence)) ??
-        (mayReturn
-          ? transient(`${lost.name} may only be restarting, and has ${absenceMinMs / 1_000} s to come back`)
-          : undefined);
+      let obstacle = await this.#findObstacle(step, effects, evidence);
+      if (lost !== undefined && action === 'replace-member' && waitedMs < absenceMinMs) {
+        obstacle ??= transient(
+          `${lost.name} may only be restarting, and has ${absenceMinMs / 1_000} s to come back`,
+        );
+      }
       if (obstacle?.kind !== 'transient' || this.#stop.aborted || waitedMs >= settleMaxMs) {
         return obstacle;
       }

@@ -5,7 +5,16 @@ import { createKeys, type Effect, type Effects } from './effects/effect.js';
 import { noWrites } from './effects/write-volume.js';
 import { describeLoadEffects } from './load/load-size.js';
 import type { MembershipStep } from './membership-checks.js';
-import type { MaintenancePlan, NewMember, PlanMember, PlanStep, StepOf, WriteStep } from './plan.js';
+import {
+  type MaintenancePlan,
+  type NewMember,
+  noEndpoint,
+  noMemberId,
+  type PlanMember,
+  type PlanStep,
+  type StepOf,
+  type WriteStep,
+} from './plan.js';
 import type { PerformedStep, StepOutcome, StepRun } from './steps.js';
 import type { WriteOutcome } from './write-step.js';
 
@@ -42,7 +51,7 @@ const loadClusterSteps = () => import('./cluster-steps.js');
 
 const ofMember = {
   member: ({ member }: { readonly member: PlanMember | NewMember }): PlanMember =>
-    'id' in member ? member : { id: 0n, name: safeText(member.name), endpoint: '' },
+    'id' in member ? member : { id: noMemberId, name: safeText(member.name), endpoint: noEndpoint },
   auditDetails: ({
     member,
   }: {

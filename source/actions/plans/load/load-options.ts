@@ -25,8 +25,8 @@ export const isTestDuration = (ms: number): boolean => ms >= shortestMs && ms <=
 export function parseLoadOptions(text: string): LoadOptions | undefined {
   const [, name = '', time = ''] = /^\s*(\S+)\s*(.*?)\s*$/u.exec(text) ?? [];
   const load = loadNames.find((each) => each === name.toLowerCase());
-  const durationMs = time === '' ? defaultLoadOptions.durationMs : (parseAge(time) ?? Number.NaN);
-  return load === undefined || !isTestDuration(durationMs)
+  const durationMs = time === '' ? defaultLoadOptions.durationMs : parseAge(time);
+  return load === undefined || durationMs === undefined || !isTestDuration(durationMs)
     ? undefined
     : { ...defaultLoadOptions, load, durationMs };
 }
