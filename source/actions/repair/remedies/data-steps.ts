@@ -65,27 +65,30 @@ export function refuseOtherFault(evidence: ClusterEvidence, etcd: HostEtcd): Ref
     // The log keeps a corrected fault until the next start, which needs the new data.
     .filter(({ isUnconfirmed }) => !isUnconfirmed)
     .filter((cause) => ['host', 'configuration'].includes(cause.concerns) && isLastingCause(cause));
-  // The next start of such a neighbour would remove the member again.
-  const neighbour = listOtherViews(evidence).find(
-    (view) => findServingOnHost(view) && findLocal(view)?.etcd?.forceNewClusterIn,
-  );
-  if (neighbour !== undefined) {
-    return refuse(
-      `the data is not replaced while force-new-cluster is set for ${nameOwnMember(neighbour)}, because its next start removes all other members`,
-      'Here: see how to remove that setting, then run the same repair again',
-      [onExamined('triage', '--all')],
-    );
-  }
   const forced =
     etcd.forceNewClusterIn &&
     safeText(`force-new-cluster is set in ${etcd.forceNewClusterIn.join(', ') || 'its configuration'}`);
   const title = (findMountFault(evidence) ?? fault)?.title ?? forced;
   return title === undefined
-    ? undefined
+    ? refuseForcedNeighbour(evidence)
     : refuse(
         `the data is not replaced while ${nameOwn(evidence, 'this host')} has another fault: ${title}`,
         'Here: correct that fault first, then run the same repair again',
       );
+}
+
+/** Refuses while another local member serves with `force-new-cluster`. */
+export function refuseForcedNeighbour(evidence: ClusterEvidence): Refusal | undefined {
+  const neighbour = listOtherViews(evidence).find(
+    (view) => findServingOnHost(view) && findLocal(view)?.etcd?.forceNewClusterIn,
+  );
+  return (
+    neighbour &&
+    refuse(
+      `force-new-cluster is set for ${nameOwnMember(neighbour)}, so each start of it removes all other members`,
+      'Here: remove that setting first, as the finding force-new-cluster-set says. Then run the repair again',
+    )
+  );
 }
 
 /** Stops etcd, and runs `rescue` or `rejoin`. The step is done once the data has other ids. */

@@ -41,6 +41,7 @@ import {
   buildJoinCommand,
   findReplaceableEtcd,
   mayConcernData,
+  refuseForcedNeighbour,
   refuseOtherFault,
   restartWithControlPlane,
   swapData,
@@ -63,10 +64,11 @@ export const findMemberRemedy: FindRemedy = (finding, context) => {
       ? undefined
       : (fault ?? refuseEmptyCluster(evidence, etcd, choices.joinUrl) ?? planJoin(context, etcd));
   }
-  if (finding === undefined || fault !== undefined) {
-    return undefined;
-  }
   const down = findDownMember(evidence);
+  if (finding === undefined || fault !== undefined) {
+    // The finding's own steps would join the member.
+    return finding && needsClusterData(down) ? refuseForcedNeighbour(evidence) : undefined;
+  }
   // A join would list the member at its advertised URL, which may be the wrong one of the two.
   if (down?.causes.some(({ details }) => details?.kind === 'other-peer-urls')) {
     return undefined;

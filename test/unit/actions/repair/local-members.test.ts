@@ -320,8 +320,7 @@ test('no member joins a local member whose container has force-new-cluster', asy
     etcd: etcd && at === 0 ? { ...etcd, forceNewClusterIn: [] } : etcd,
   }));
   const evidence = { ...plain, installations };
-  const { proposal } = await chooseRemedy(diagnose(evidence));
-  assert.ok(proposal === undefined || 'reason' in proposal, JSON.stringify(proposal));
+  assert.match(JSON.stringify(await propose(evidence)), /"reason":"force-new-cluster is set for m1/u);
   const finding = diagnoseEvidence(evidence).findings.find(({ code }) => code === 'force-new-cluster-set');
   assert.match(
     nextText(finding ?? assert.fail(), noCommandFlags),
