@@ -34,9 +34,7 @@ export function parseYaml(text: string): YamlValue {
   // go-yaml refuses a NUL, but this library takes it as text.
   if (text.includes('\0')) {
     const line = text.slice(0, text.indexOf('\0')).split('\n').length;
-    throw new YamlError(
-      `line ${line}: a NUL byte, as in a damaged file or in UTF-16 without a byte-order mark`,
-    );
+    throw new YamlError('a NUL byte, as in a damaged file or in UTF-16 without a byte-order mark', line);
   }
   const lines = new LineCounter();
   const composer = new Composer({ schema: 'failsafe', uniqueKeys: false, prettyErrors: false });
