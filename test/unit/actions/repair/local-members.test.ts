@@ -10,15 +10,17 @@ import {
   writeJournal,
 } from '../../../../source/actions/repair/journal.js';
 import { judgeJournal } from '../../../../source/actions/repair/judge-journal.js';
-import { listSequelSteps } from '../../../../source/actions/repair/local-members.js';
+import { listSequelSteps, nameUnit } from '../../../../source/actions/repair/local-members.js';
 import type { Choices, Remedy } from '../../../../source/actions/repair/remedy.js';
 import { checkSharedDisks } from '../../../../source/actions/repair/shared-disks.js';
 import { findSourceView, listWays } from '../../../../source/actions/repair/ways.js';
 import { keyOf } from '../../../../source/etcd/distributions/installation.js';
 import { supervisorOf } from '../../../../source/etcd/distributions/registry.js';
+import { enableUnit } from '../../../../source/etcd/distributions/supervisors/unit.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { findViewByKey } from '../../../../source/triage/evidence/host/own-member.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
 import { needsRepairAdvice } from '../../../../source/triage/result/repair-advice.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
@@ -325,5 +327,24 @@ test('no member joins a local member whose container has force-new-cluster', asy
   assert.match(
     nextText(finding ?? assert.fail(), noCommandFlags),
     /service m1 of \/srv\/app\/compose\.yaml/u,
+  );
+});
+
+test('each step names its unit once if the members of a host are units', () => {
+  const host = composeHost({}, {}, {});
+  const installations = (host.installations ?? []).map((each, at) => ({
+    ...each,
+    etcd: {
+      ...containerOf(at + 1, 'running'),
+      installation: { kind: 'service', unit: `etcd-${each.key}` } as const,
+    },
+  }));
+  const { etcd } = installations[1] ?? assert.fail();
+  const view = findViewByKey({ ...host, installations }, keyOf(etcd)) ?? assert.fail();
+  const supervisor = supervisorOf(etcd);
+  const steps = nameUnit([...supervisor.stop(), enableUnit('etcd-m2'), ...supervisor.start()], view);
+  assert.deepEqual(
+    steps.map(({ text }) => text.match(/etcd-m2\.service/gu)?.length),
+    [1, 1, 1, 1],
   );
 });
