@@ -142,7 +142,9 @@ test('JSON and YAML keep their values', async () => {
 test('the linter refuses a new exit', async (t) => {
   const root = path.resolve(import.meta.dirname, '../../../..');
   const copy = await emptyFolder(t);
-  cpSync(path.join(root, 'biome.json'), path.join(copy, 'biome.json'));
+  for (const name of ['biome.json', 'scripts/nested-conditionals.jsonc']) {
+    cpSync(path.join(root, name), path.join(copy, name));
+  }
   for (const name of ['output-exits', 'host-kinds', 'simulated-ports']) {
     cpSync(path.join(root, `scripts/${name}.grit`), path.join(copy, `scripts/${name}.grit`));
   }
