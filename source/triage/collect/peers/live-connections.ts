@@ -129,8 +129,9 @@ export function readConnections(
     return { sharedAddress };
   }
   const hasConnection = places.some((place) => isConnectedTo(place, live));
+  const withoutSeenCall = isUnsure ? undefined : false;
   return {
     hasConnection: isLocal || (mayResolveDifferently && !hasConnection) ? undefined : hasConnection,
-    isCalling: isCalling && !isLocal ? true : isUnsure ? undefined : false,
+    isCalling: (isCalling && !isLocal) || withoutSeenCall,
   };
 }

@@ -99,10 +99,13 @@ function assignKeys(events: readonly RecentEvent[], heldKey: string): readonly s
   const [nearest] = keys
     .filter((key) => subject !== '' && key.startsWith(subject) && measureShift(key) <= minuteMs)
     .toSorted((one, other) => measureShift(one) - measureShift(other));
-  // Two events can have the same subject and time.
-  return keys.map((key, index) =>
-    keys.indexOf(key) < index ? `${key}#${index}` : key === nearest ? heldKey : key,
-  );
+  return keys.map((key, index) => {
+    // Two events can have the same subject and time.
+    if (keys.indexOf(key) < index) {
+      return `${key}#${index}`;
+    }
+    return key === nearest ? heldKey : key;
+  });
 }
 
 /** An event without a place of its own unfolds its parts and its times. */

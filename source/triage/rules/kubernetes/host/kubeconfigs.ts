@@ -33,11 +33,17 @@ export interface KubeconfigFault extends KubeconfigEvidence {
   readonly advice?: Advice;
 }
 
+function listRestartCommands(user: string) {
+  if (user === 'kubelet') {
+    return [restartKubeletCommand];
+  }
+  return user.startsWith('kube-') ? [endProgramCommand(user)] : [];
+}
+
 function reportPort(config: KubeconfigEvidence, right: URL): KubeconfigFault {
   const { user, path, server, detail } = config;
   const { host, port } = new URL(server);
-  const restart =
-    user === 'kubelet' ? [restartKubeletCommand] : user.startsWith('kube-') ? [endProgramCommand(user)] : [];
+  const restart = listRestartCommands(user);
   const script = `/server/s,${host.replaceAll(/[.[]/gu, '[$&]')},${right.host},`;
   return {
     ...config,
