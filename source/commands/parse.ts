@@ -3,12 +3,12 @@
  * arguments are first checked by the rules of etcdctl, and those that meow would misread are spelled differently.
  */
 
-import meow, { type AnyFlags } from 'meow';
 import { errorMessage } from '../../node-core/shared/error-message.js';
 import { type FlagToken, type Token, tokenize } from '../base/command-line/tokenize.js';
 import { findNearestWord } from '../base/text/nearest-word.js';
 import { safeText } from '../base/text/safe-text.js';
 import { dropPeriod } from '../base/text/sentence.js';
+import { type AnyFlags, meow } from './meow/load.js';
 import { type FlagSpec, type FlagValues, UsageError } from './shared/command.js';
 import type { FlagName } from './shared/flag-name.js';
 import { refuseSwitchValues, type Usage } from './switch-words.js';
