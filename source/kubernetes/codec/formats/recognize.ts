@@ -1,6 +1,6 @@
 /**
  * Recognizes the values of programs other than Kubernetes, if they are not plain text, and converts them to text. A
- * short binary value can match by chance: 1.3 % of ciphertexts of 4 bytes do, 0.03 % of 16 bytes, and none of 64 bytes.
+ * short binary value can match by chance: 1.3 % of ciphertexts of 4 bytes do, 0.05 % of 16 bytes, and 0.01 % of 64 bytes.
  * `ETCDSCOPE_SEEDS=100000` makes formats.test.ts count them.
  */
 
