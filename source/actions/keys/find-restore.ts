@@ -48,8 +48,9 @@ function judgeRaftLog(
   if (raft === undefined || upToDate.length === 0) {
     return 'unknown';
   }
-  // The old log has grown by at least one entry for each revision, from the change's first write on.
-  const first = writes[0]?.[0];
+  // `raft` was recorded before the change's first write. The old log has since grown by an entry or more for each revision.
+  const [firstRange] = writes;
+  const first = firstRange?.[0];
   const findIndexMin = (revision: number) =>
     first === undefined ? raft.index : raft.index + (revision - first + 1);
   if (
@@ -57,8 +58,11 @@ function judgeRaftLog(
   ) {
     return 'same-log';
   }
-  // A new log that is too short to have made the change's revisions must have got them from the backup.
-  const isLogTooShort = upToDate.some(({ revision, raftIndex }) => revision - raftIndex >= last);
+  // The log is new. Each of its entries has made at most one revision, so all earlier revisions came from the backup.
+  const isLogTooShort = upToDate.some(({ revision, raftIndex }) => {
+    const backupRevisionMin = revision - raftIndex;
+    return backupRevisionMin >= last;
+  });
   // A revision bump makes the log look short too, and always compacts the plan's revision.
   return isLogTooShort && !isCompacted ? 'backup-has-change' : 'new-log';
 }

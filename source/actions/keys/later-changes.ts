@@ -1,4 +1,9 @@
-/** Decides by revisions whether a run has made a key's change, and whether the key was changed again. */
+/**
+ * Decides by revisions whether a run of a command has made a key's change, and whether the key was changed again.
+ * - The run's proof is its record in the audit log, with the ranges of its revisions. A killed run has an incomplete proof.
+ * - Its seal is the order of the keys in its large transactions, which marks them without that record.
+ * - A key's trail is its state at some revision, and all its events since.
+ */
 
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
@@ -25,7 +30,7 @@ export interface KeyCourse extends Moments<KeyValue | undefined> {
 
 /**
  * An undo restores only an `untouched` key, which no client but the run has changed. A key is `foreign` if another
- * client has changed it, and `unproven` if that cannot be ruled out.
+ * client or an earlier undo has changed it, and `unproven` if that cannot be ruled out.
  */
 export type KeyVerdict = 'untouched' | 'foreign' | 'unproven';
 
@@ -39,7 +44,7 @@ interface Subject {
   readonly allowsUnproven: boolean;
 }
 
-/** Says of each revision that is large enough for a seal whether it has the run's seal. */
+/** Says for a revision whether it has the run's seal. A revision with too few keys for a seal has no entry. */
 type Seals = ReadonlyMap<number, boolean>;
 
 type Replay = ReplayedKeys & { readonly seals: Seals };

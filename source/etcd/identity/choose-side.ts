@@ -145,7 +145,7 @@ function wasUsedLater(one: Side, other: Side): boolean {
   return one.isServing === true || compare(one.writtenAtMs, other.writtenAtMs) === 'above';
 }
 
-/** Returns the revision of the data that a rescue has made this side from. No data has the revision 0. */
+/** Returns the revision of the data that a rescue has made this side from. Revisions begin at 1, so 0 is no source. */
 const findRescueSource = ({ clusterId }: Side): number | 'not-rescued' =>
   findRescuedRevision(clusterId) || 'not-rescued';
 

@@ -94,7 +94,7 @@ export async function planRetention(
 /**
  * Keeps the newest intact backups of this cluster, and the backups that are young enough. Its other backups expire.
  * @param candidates the newest first
- * @returns in `older` all except the backups that were found to be of other clusters
+ * @returns in `older` this cluster's backups, and the young backups whose owner was not read
  */
 async function findExpired(
   candidates: readonly Backup[],
