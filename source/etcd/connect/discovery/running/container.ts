@@ -15,7 +15,6 @@ import { findCall, isLiteralCommand } from '../../../../host/program-call.js';
 import { formatEndpointUrl, parseEndpointUrl } from '../../endpoint.js';
 import type { Candidate } from '../candidate.js';
 import { splitUrls } from '../etcd-server.js';
-import { hasForcingFlag } from '../forced-cluster.js';
 import { catchFailure } from '../optional-files.js';
 import { changeEtcd, describeStart, type Instance } from './instance.js';
 import type { OwnNetwork } from './network.js';
@@ -50,14 +49,10 @@ export async function describeContainer(
     // Outside a volume, the path would end with the process.
     locateData: (path) => locateInVolume(host, container, path),
     guessData: async (path) => guessInVolume(container, path),
-  }).then((found) => addFacts(host, markForced(reachFromHost(found, network)), container, facts));
+  }).then((found) => addFacts(host, reachFromHost(found, network), container, facts));
   const candidate = await catchFailure(describing);
   return { label, isRunning: program !== undefined, program, network, candidate };
 }
-
-/** No file of the host has the flag, because a container keeps the settings with which it was created. */
-const markForced = (candidate: Candidate): Candidate =>
-  hasForcingFlag(candidate.etcd?.settings) ? changeEtcd(candidate, { forceNewClusterIn: [] }) : candidate;
 
 /**
  * Data in the writable layer counts as the data directory only while the container has no process, because the locks of a

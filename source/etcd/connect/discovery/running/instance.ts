@@ -8,6 +8,7 @@ import { type HostEtcd, type Installation, keyOf } from '../../../distributions/
 import { ConnectionError } from '../../connection-error.js';
 import type { Candidate, ClientPair } from '../candidate.js';
 import { createCandidate } from '../etcd-server.js';
+import { hasForcingFlag } from '../forced-cluster.js';
 import { withConfigurationFile } from '../settings-file.js';
 import { findOperatorsPair, listUsualPairs } from '../usual-clients.js';
 import type { OwnNetwork } from './network.js';
@@ -89,7 +90,7 @@ export async function describeStart(host: HostFiles, start: Start): Promise<Cand
     }
   }
   const isLiteral = launch.isLiteral && settings.size === all.size;
-  return createCandidate(settings, {
+  const candidate = createCandidate(settings, {
     ...start,
     hostPath,
     clients,
@@ -104,6 +105,8 @@ export async function describeStart(host: HostFiles, start: Start): Promise<Cand
       missingFiles: [],
     },
   });
+  // The file from which a process or a container got the flag is unknown.
+  return hasForcingFlag(settings) ? changeEtcd(candidate, { forceNewClusterIn: [] }) : candidate;
 }
 
 /** Probes the disk first. If it hangs, the guessed paths are returned, which the host then gives to no reader. */

@@ -234,6 +234,31 @@ test('force-new-cluster is found in the command of a container', async (t) => {
   );
 });
 
+test('force-new-cluster is found in the arguments of a process, and in the file of a template instance', async (t) => {
+  const listArguments = (n: number) => [
+    ...listFlags(n, 'host-network'),
+    `--data-dir=/data/${n}`,
+    `--force-new-cluster=${n === 2}`,
+  ];
+  const processes = await tree(t);
+  const units = await tree(t, {
+    '/etc/systemd/system/etcd@.service':
+      '[Service]\nEnvironmentFile=/etc/store/%i.env\nExecStart=/usr/bin/etcd $FLAGS\n',
+  });
+  for (const n of numbers) {
+    await processes.write({ [`/data/${n}/file`]: '' });
+    await addProcess(processes, 10 + n, listArguments(n));
+    await units.write({
+      [`/etc/store/${n}.env`]: `FLAGS=${listArguments(n).join(' ')}\n`,
+      [`/run/systemd/units/invocation:etcd@${n}.service`]: '',
+    });
+  }
+  const listFiles = async ({ root }: HostTree) =>
+    (await listLocalMembers(machineHostFiles(root))).map(({ forceNewClusterIn }) => forceNewClusterIn);
+  assert.deepEqual(await listFiles(units), [undefined, ['/etc/store/2.env'], undefined]);
+  assert.deepEqual(await listFiles(processes), [undefined, [], undefined]);
+});
+
 test('equal member lists are no cluster if the peer URLs lead elsewhere', async (t) => {
   const host = await tree(t);
   await addProject(host, { name: 'shop', states: ['running', 'running'], hasLabels: false });
@@ -490,7 +515,10 @@ test("Podman's SQLite database has the networks, the policy and the labels of po
     const id = String(n).repeat(64);
     await host.write({
       [`${root}/overlay-containers/${id}/userdata/config.json`]: JSON.stringify({
-        process: { args: ['etcd', ...listFlags(n, 'aliases')], user: { uid: 1001 } },
+        process: {
+          args: ['etcd', ...listFlags(n, 'aliases'), `--force-new-cluster=${n === 3}`],
+          user: { uid: 1001 },
+        },
         annotations: { 'io.container.manager': 'libpod' },
         linux: { namespaces: [{ type: 'network' }] },
       }),
