@@ -34,7 +34,11 @@ import {
   listNames,
   nameSide,
 } from '../../../triage/evidence/split-brain/sides.js';
-import { describeJoinObstacle, listWorkingVoters } from '../../../triage/evidence/start/member-list.js';
+import {
+  describeJoinObstacle,
+  lacksOnlyAddition,
+  listWorkingVoters,
+} from '../../../triage/evidence/start/member-list.js';
 import { listLocalEtcds, nameOwnData, nameOwnMember } from '../local-members.js';
 import { type FindRemedy, type Refusal, type Remedy, type RemedyContext, refuse } from '../remedy.js';
 import {
@@ -188,8 +192,9 @@ async function planJoin(context: RemedyContext, etcd: HostEtcd): Promise<Remedy 
   const left = listNames({
     running: ownSide?.running.filter((each) => !sharesUrl([each.peerUrl], joinedUrls)) ?? [],
   });
+  const again = findDownMember(evidence)?.data === 'empty' && lacksOnlyAddition(evidence) ? '' : ' again';
   return {
-    title: `Join ${name} to the cluster${joinUrl === undefined ? ' again' : ` at ${safeText(joinUrl)}`}`,
+    title: `Join ${name} to the cluster${joinUrl === undefined ? again : ` at ${safeText(joinUrl)}`}`,
     steps: await listJoinSteps(context, etcd),
     cautions:
       working.length > 0 && working.every((each) => findLocalOf(evidence, each))

@@ -61,6 +61,17 @@ export function findJoinMismatch(
   };
 }
 
+/** True if this host's member is set to join a cluster with a quorum, and only its entry in the member list is missing. */
+export function lacksOnlyAddition(evidence: ClusterEvidence): boolean {
+  const etcd = findHostEtcd(evidence);
+  const isUnlisted = evidence.membership.known && findMemberOnHost(evidence) === undefined;
+  if (etcd === undefined || !isUnlisted || !isSetToJoin(etcd) || !evidence.quorumRead.known) {
+    return false;
+  }
+  const own = { id: undefined, name: '', peerUrls: etcd.peerUrls, clientUrls: [], isLearner: true };
+  return compareLists({ members: [...evidence.members, own] }, etcd).differences.length === 0;
+}
+
 /** etcd derives the cluster id from `--initial-cluster`, so new members with different lists reject each other. */
 export function findBootstrapMismatch(evidence: ClusterEvidence): StartCause | undefined {
   const peer = findOtherInitialList(evidence);
@@ -111,7 +122,7 @@ const wrongState: StartCause = {
 };
 
 /** Returns the value that etcd accepts, and how the present value differs. */
-function compareLists({ members }: Addition, etcd: HostEtcd) {
+function compareLists({ members }: Pick<Addition, 'members'>, etcd: HostEtcd) {
   const entries = [...parseInitialCluster(etcd)];
   const configured = entries.flatMap(([name, urls]) => urls.map((url) => ({ name, url })));
   const listed = members.flatMap(({ name, peerUrls }) => {

@@ -21,6 +21,7 @@ import {
   findBootstrapMismatch,
   findJoinMismatch,
   findRejection,
+  lacksOnlyAddition,
   listWorkingVoters,
 } from './member-list.js';
 import { findAddition, judgeMemberPast } from './member-past.js';
@@ -190,6 +191,17 @@ function selectJoinCauses(
   const mismatch = findJoinMismatch(evidence, corrections);
   if (mismatch !== undefined) {
     return [...corrections.filter(({ id }) => id !== mismatch.id), mismatch];
+  }
+  if (lacksOnlyAddition(evidence)) {
+    return [
+      ...corrections.filter(({ id }) => id !== 'member-list'),
+      {
+        id: 'empty-directory',
+        concerns: 'membership',
+        title: 'it is not in the member list',
+        evidence: ['its --initial-cluster has the listed members and itself', describeData()],
+      },
+    ];
   }
   if (judgeMemberPast(evidence) !== 'added') {
     return undefined;

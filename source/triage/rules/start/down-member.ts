@@ -51,6 +51,7 @@ import { listBrokenVoterPaths } from '../../evidence/peers/broken-paths.js';
 import { isResponding } from '../../evidence/peers/responses.js';
 import { isPending } from '../../evidence/start/cause.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
+import { lacksOnlyAddition } from '../../evidence/start/member-list.js';
 import { hasTriedToStart } from '../../evidence/start/member-past.js';
 import {
   awaitsFirstStart,
@@ -185,7 +186,7 @@ export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advi
     !isRescued && isFarBelow(theirs, own)
       ? message`${revisions}, so first make sure that the cluster has the data that you want. ${describeKeeping(evidence)}. Otherwise `
       : choice;
-  if (down.past === 'added') {
+  if (isNewcomer(evidence, down)) {
     return suggestJoin(evidence, down, '', []);
   }
   if (isRemoved(down)) {
@@ -196,6 +197,9 @@ export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advi
   return suggestJoin(evidence, down, lead, listRejoinFlags(down));
 }
 
+const isNewcomer = (evidence: ClusterEvidence, { data, past }: DownMember): boolean =>
+  past === 'added' || (data === 'empty' && lacksOnlyAddition(evidence));
+
 const describeKeeping = (evidence: ClusterEvidence): Text =>
   hasSeveralLocal(evidence)
     ? message`To keep the data of ${nameLocal(evidence)}, stop all members and run ${onThisHost('rescue')}`
@@ -204,11 +208,12 @@ const describeKeeping = (evidence: ClusterEvidence): Text =>
 /** `rejoin` refuses where a distribution manages etcd. The member commands print that distribution's steps. */
 function suggestJoin(
   evidence: ClusterEvidence,
-  { etcd, member, data, past }: DownMember,
+  down: DownMember,
   lead: Text,
   flags: readonly string[],
 ): Advice {
-  const join = message`${lead}join the member to the cluster${past === 'added' ? '' : ' again'}`;
+  const { etcd, member, data } = down;
+  const join = message`${lead}join the member to the cluster${isNewcomer(evidence, down) ? '' : ' again'}`;
   const inLayer = explainDataInLayer(etcd);
   if (inLayer !== undefined && data === 'empty') {
     return {

@@ -238,3 +238,23 @@ test('a proxy between the peers is named with its place, and all members are exe
   assert.match(formatFacts(finding?.evidence), /HTTPS_PROXY=proxy:3128 .*\/etc\/etcd\.env:3/u);
   assert.match(finding?.steps ?? '', /10\.0\.0\.241,10\.0\.0\.242,10\.0\.0\.243 to no_proxy.*daemon-reload/u);
 });
+
+test('a new member that nobody has added has one finding, whose step joins it', async () => {
+  const configure = (...ordinals: readonly number[]) => {
+    const settings = new Map([
+      ['initial-cluster', ordinals.map((each) => `m${each}=${peerUrlOf(each)}`).join()],
+      ['initial-cluster-state', 'existing'],
+    ]);
+    const logged = causeOf('member-list', { concerns: 'configuration' });
+    return withStartCause(withEtcd({ ...wiped, members: [second] }, { settings }), logged);
+  };
+  const evidence = configure(1, 2);
+  const { title = '', steps = '' } = find(evidence, 'empty-directory') ?? {};
+  assert.equal(find(evidence, 'member-list'), undefined);
+  assert.match(title, /not in the member list/u);
+  assert.match(steps, /join the member to the cluster.*etcdscope rejoin/su);
+  assert.doesNotMatch(steps, /cluster again|mounted/u);
+  assert.equal(toRemedy(await join(evidence)).title, 'Join m1 to the cluster');
+  // The list is wrong even after the member is added.
+  assert.ok(find(configure(1, 2, 3), 'member-list'));
+});
