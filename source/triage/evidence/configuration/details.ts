@@ -13,7 +13,12 @@ export type CertificateDetails =
   | { readonly kind: 'empty-ca' | 'mixed-ca' | 'invalid-ca' }
   | { readonly kind: 'other-ca'; readonly role: CertificateRole }
   | { readonly kind: 'no-pair'; readonly prefix: string }
-  | { readonly kind: 'denied-tls-file'; readonly user: string; readonly parent: string | undefined }
+  | {
+      readonly kind: 'denied-tls-file';
+      readonly user: string;
+      readonly path: string;
+      readonly parent: string | undefined;
+    }
   /** The CA is self-signed and alone in its file. It has signed the certificate at `issued`. */
   | { readonly kind: 'expired-ca'; readonly path: string; readonly issued: string; readonly hasKey: boolean }
   | (PairFault & { readonly role: CertificateRole; readonly canKubeadmSign: boolean });

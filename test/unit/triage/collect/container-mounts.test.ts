@@ -6,10 +6,13 @@ import type { TestContext } from 'node:test';
 import { listLocalMembers } from '../../../../source/etcd/connect/discovery/running/local-clusters.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { findValue } from '../../../../source/host/probe-result.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import { checkCertificates } from '../../../../source/triage/collect/configuration/certificates/check-certificates.js';
 import { checkOwner } from '../../../../source/triage/collect/configuration/files/permissions.js';
 import { isResult, readMember } from '../../../../source/triage/collect/configuration/member.js';
 import { surveyData } from '../../../../source/triage/collect/data-directories/newer-data.js';
+import { listSteps } from '../../../../source/triage/result/finding.js';
+import { describeCorrection } from '../../../../source/triage/rules/start/correction.js';
 import { describeDocker } from '../../../support/hosts/instances.js';
 import { writeDatabase } from '../../../support/hosts/mirror-pods.js';
 import { tree } from '../../../support/hosts/searching.js';
@@ -70,4 +73,27 @@ test('a certificate that is mounted over the certificates of the image is checke
   await chmod(`${root}/srv/app/tls/etcd.pem`, 0o600);
   const [first] = (await checkCertificates(await readMember(host, etcd, Date.now()))).filter(isResult);
   assert.equal(typeof first === 'object' && first.title, '61001 may not read /srv/app/tls/etcd.pem');
+});
+
+test('each unreadable certificate file behind a start script is named once, with its path on the host', async (t) => {
+  const { root, write } = await tree(t);
+  const Env = ['ETCD_CERT_FILE=/tls/a.pem', 'ETCD_KEY_FILE=/tls/a.key', 'ETCD_TRUSTED_CA_FILE=/tls/a.pem'];
+  const script = { Path: '/opt/bitnami/scripts/etcd/run.sh', Config: { Image: 'etcd', User: '61001', Env } };
+  const paths = ['/srv/tls/a.pem', '/srv/tls/a.key'];
+  await write({ ...describeDocker('etcd', [], script), '/proc/1/stat': '' });
+  for (const path of paths) {
+    await write({ [path]: '' });
+    await chmod(`${root}${path}`, 0o700);
+  }
+  const host = machineHostFiles(root);
+  const [etcd = assert.fail()] = await listLocalMembers(host);
+  const results = await checkCertificates(await readMember(host, etcd, Date.now()));
+  const causes = results.filter(isResult).filter((each) => typeof each === 'object');
+  assert.deepEqual(
+    causes.map((cause) =>
+      listSteps(describeCorrection(cause, etcd).next).map(renderPlain).join().split(': ').at(-1),
+    ),
+    paths.map((path) => `chown 61001 ${path}`),
+  );
+  assert.ok(causes.every(({ needsWitness }) => needsWitness));
 });

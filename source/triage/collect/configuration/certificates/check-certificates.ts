@@ -33,7 +33,24 @@ import { type Authorities, checkAcceptance, examinePair, type Identity } from '.
 export async function checkCertificates(member: Member): Promise<Results> {
   return member.isLiteral
     ? [...(await checkRole(member, 'peer')), ...(await checkRole(member, 'server'))]
-    : [];
+    : findDeniedFiles(member);
+}
+
+const tlsFileFlag = /^(?:peer-)?(?:(?:client-)?(?:cert|key)|trusted-ca)-file$/u;
+
+/** A container's start script may change the settings, so the log must confirm that etcd cannot use a file. */
+async function findDeniedFiles(member: Member): Promise<Results> {
+  const flags = member.etcd.container === undefined ? [] : [...member.settings.keys()];
+  const files = await Promise.all(
+    flags.filter((flag) => tlsFileFlag.test(flag)).map((flag) => readTlsFile(member, flag)),
+  );
+  const denied = files
+    .filter(isResult)
+    .filter((each) => typeof each === 'object')
+    .filter(({ details }) => details?.kind === 'denied-tls-file');
+  return denied
+    .filter((cause) => cause === denied.find(({ path }) => path === cause.path))
+    .map((cause) => ({ ...cause, needsWitness: true }));
 }
 
 export async function checkRole(member: Member, role: CertificateRole): Promise<Results> {
@@ -180,7 +197,7 @@ async function readTlsFile(member: Member, flag: string): Promise<TlsFile | Resu
     return report(
       `${user.name} may not read ${path}`,
       [await describeDenial(member, denial), describeUser(member, user)],
-      { kind: 'denied-tls-file', user: user.name, parent: denial.isParent ? denial.path : undefined },
+      { kind: 'denied-tls-file', user: user.name, path, parent: denial.isParent ? denial.path : undefined },
     );
   }
   try {

@@ -20,8 +20,15 @@ export const certificateCorrections: CorrectionTable<CertificateDetails> = {
   'no-pair': ({ prefix }) =>
     message`set ${setting(`${prefix}cert-file`)} and ${setting(`${prefix}key-file`)}`,
   'half-pair': 'set both flags',
-  'denied-tls-file': ({ user, parent }) =>
-    parent === undefined ? `let ${user} read it, by its owner or its group` : `let ${user} enter ${parent}`,
+  'denied-tls-file': ({ user, path, parent }, etcd) => {
+    if (parent !== undefined) {
+      return `let ${user} enter ${parent}`;
+    }
+    const next = `let ${user} read it, by its owner or its group`;
+    return etcd?.container === undefined
+      ? next
+      : message`${next}. If no other program needs its present owner: ${hostCommand('chown', user, path)}`;
+  },
   'missing-tls-file': (pair) => reissue(pair, 'correct the path, or put the file back'),
   'no-certificate': (pair) =>
     reissue(pair, 'put the certificate back, in PEM format without a byte-order mark'),
