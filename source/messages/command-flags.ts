@@ -12,6 +12,10 @@ export interface CommandFlags {
   readonly withoutEndpoints: readonly string[];
   /** Further flags that name the cluster, if it comes from this host's files. */
   readonly implied?: readonly string[];
+  /** Set if a command without flags would open another cluster of this host, so that every command must name this cluster. */
+  readonly isAmongSeveral?: true;
+  /** Set if the endpoints are `endpointPlaceholder`. The commands that take `--data-dir` get these values instead. */
+  readonly withoutAddress?: { readonly dataDirectory: string | undefined; readonly flags: readonly string[] };
   /** The flags among `etcdscope` that stand for the current context, because `context use` can change that context. */
   readonly currentContext?: readonly string[];
   /** The flags that replace `--context` for another user, who does not have the saved context. */
@@ -39,6 +43,9 @@ export interface CommandFlags {
   /** Set if the caller is neither root nor the user of this host's etcd. Only the commands that work on a host then get sudo. */
   readonly hostSudo?: Sudo | undefined;
 }
+
+/** A command with this endpoint fails, whereas a command without endpoints would go to the default address. */
+export const endpointPlaceholder = 'URL';
 
 export const noCommandFlags: CommandFlags = {
   etcdscope: [],

@@ -3,7 +3,8 @@
 import { shellWord } from '../../node-core/shared/shell-word.js';
 import { addSudo } from '../base/sudo/add-sudo.js';
 import { safeText } from '../base/text/safe-text.js';
-import { type CommandFlags, noCommandFlags } from './command-flags.js';
+import { findUrlHost, isLoopback, isWildcard } from '../host/network/address-syntax.js';
+import { type CommandFlags, endpointPlaceholder, noCommandFlags } from './command-flags.js';
 import type { EtcdscopeCommand, TypedCommand } from './typed-command.js';
 
 /** The command as one line for the caller's shell. */
@@ -102,7 +103,7 @@ function replaceFile(connection: readonly string[]): readonly string[] {
   }
   const ofCluster = connection.filter((word) => !/^--(?:file|identity|backups)=/u.test(word));
   const isNamed = ofCluster.some((word) => /^--(?:endpoints|context)=/u.test(word));
-  return isNamed ? ofCluster : ['--endpoints=URL', ...ofCluster];
+  return isNamed ? ofCluster : [`--endpoints=${endpointPlaceholder}`, ...ofCluster];
 }
 
 function listTargetFlags(
@@ -112,16 +113,41 @@ function listTargetFlags(
   if (target === 'none') {
     return [];
   }
-  if (target === 'this-host' || target === 'other-host') {
-    return words.some((word) => word.startsWith('--user')) ? [] : (flags.login ?? []);
+  const hasUser = words.some((word) => word.startsWith('--user'));
+  if (
+    target === 'other-host' ||
+    (target === 'this-host' && (!flags.isAmongSeveral || namesDirectory(words)))
+  ) {
+    return hasUser ? [] : (flags.login ?? []);
   }
-  const connection = etcdscopeFlags(endpoints, flags);
+  const connection = selectByDirectory(words, flags) ?? etcdscopeFlags(endpoints, flags);
+  if (target === 'this-host' && hasUser) {
+    return connection.filter((word) => !/^--(?:user|password-file)=/u.test(word));
+  }
   const readsSameFile = fileCommand.test(words.join(' ')) && !words.includes('--file');
   return [
     ...(readsSameFile ? connection : replaceFile(connection)),
     ...(isDecrypting(words) ? (flags.keyring ?? []) : []),
     ...(memberCommands.includes(words[0] ?? '') ? listMissingLogin([...words, ...connection], flags) : []),
   ];
+}
+
+const namesDirectory = (words: readonly string[]): boolean =>
+  words.some((word) => word.startsWith('--data-dir'));
+
+/** Undefined unless the cluster has no address, and the command can find it by a member's data directory. */
+function selectByDirectory(
+  words: readonly string[],
+  { withoutAddress }: CommandFlags,
+): readonly string[] | undefined {
+  if (
+    withoutAddress?.dataDirectory === undefined ||
+    !['repair', 'rescue', 'rejoin'].includes(words[0] ?? '')
+  ) {
+    return undefined;
+  }
+  const { dataDirectory, flags } = withoutAddress;
+  return namesDirectory(words) ? flags : ['--data-dir', dataDirectory, ...flags];
 }
 
 /** A command that needs root may get a sudo, which drops the variables and the current context of this shell. */
@@ -131,14 +157,12 @@ function listMissingLogin(words: readonly string[], { login = [] }: CommandFlags
     : login.filter((word) => !words.includes(word));
 }
 
-function etcdscopeFlags(
-  endpoints: readonly string[] | undefined,
-  { etcdscope, withoutEndpoints, reachedUrls }: CommandFlags,
-): readonly string[] {
+function etcdscopeFlags(endpoints: readonly string[] | undefined, flags: CommandFlags): readonly string[] {
+  const { etcdscope, withoutEndpoints, reachedUrls } = flags;
   if (endpoints === undefined) {
     return etcdscope;
   }
-  const named = `--endpoints=${joinReached(endpoints, reachedUrls)}`;
+  const named = `--endpoints=${joinReached(endpoints, flags)}`;
   const reached = reachedUrls?.get(endpoints.join(','));
   if (reached === undefined) {
     return [named, ...withoutEndpoints];
@@ -151,20 +175,25 @@ function etcdscopeFlags(
   ];
 }
 
-const joinReached = (endpoints: readonly string[], reachedUrls: CommandFlags['reachedUrls']): string =>
-  endpoints.map((url) => reachedUrls?.get(url)?.url ?? url).join(',');
+/** If the cluster has no address, a port of this host belongs to another server. */
+function joinReached(endpoints: readonly string[], { reachedUrls, withoutAddress }: CommandFlags): string {
+  const urls = endpoints.map((url) => reachedUrls?.get(url)?.url ?? url);
+  const isOnHost = urls.map(findUrlHost).some((host) => isLoopback(host) || isWildcard(host));
+  return withoutAddress && isOnHost ? endpointPlaceholder : urls.join(',');
+}
 
 const formatCommandLine = (words: readonly string[]): string =>
   words.map((word) => shellWord(safeText(word))).join(' ');
 
 function etcdctlText(
   { words, settings, input }: Extract<TypedCommand, { program: 'etcdctl' }>,
-  { etcdctl, variables, isLoginInVariable, reachedUrls }: CommandFlags,
+  flags: CommandFlags,
 ): string {
+  const { etcdctl, variables, isLoginInVariable } = flags;
   const assignments: string[] = [];
   const given: string[] = [];
   const own = settings?.['endpoints'];
-  const reached = own === undefined ? {} : { endpoints: joinReached(own.split(','), reachedUrls) };
+  const reached = own === undefined ? {} : { endpoints: joinReached(own.split(','), flags) };
   for (const [name, value] of Object.entries({ ...etcdctl, ...settings, ...reached })) {
     const variable = variableName(name);
     if (!variables.includes(variable)) {

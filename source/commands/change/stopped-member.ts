@@ -11,14 +11,19 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { refuseSqlStore } from '../../etcd/client/capabilities.js';
 import { ConnectionError } from '../../etcd/connect/connection-error.js';
 import { findChosenKey } from '../../etcd/connect/discovery/chosen-member.js';
+import { explainPlaceholder } from '../../etcd/connect/discovery/running/typed-endpoints.js';
 import { localConnection } from '../../etcd/connect/options.js';
 import { type HostEtcd, keyOf } from '../../etcd/distributions/installation.js';
 import { selectMember } from '../../etcd/distributions/printed-steps.js';
 import { openHost } from '../../host/host-files.js';
+import { setCallerFlags } from '../../messages/caller.js';
+import { type CommandFlags, endpointPlaceholder } from '../../messages/command-flags.js';
 import { fetcherOf } from '../shared/backup-fetcher.js';
 import { type FlagSpec, type Invocation, parseTextFlag } from '../shared/command.js';
-import { unconnectedFlags } from '../shared/command-flags.js';
+import { nameChosenCluster, unconnectedFlags } from '../shared/command-flags.js';
 import { type ConnectionTarget, findCluster, openClient } from '../shared/connection.js';
+import { createPrinter } from '../shared/output/printer.js';
+import { linesText } from '../shared/output/write.js';
 import { parsePeerUrlsFlag } from '../snapshot/initial-cluster.js';
 
 export const memberFlags: readonly FlagSpec[] = [
@@ -113,7 +118,7 @@ async function connectAndUse<T>(
       const urls = etcd?.clientUrls ?? stored?.members.flatMap(({ clientUrls }) => clientUrls) ?? [];
       return {
         options: localConnection(urls[0] ?? 'http://127.0.0.1:2379'),
-        commandFlags: unconnectedFlags(invocation.io.env),
+        commandFlags: await chooseUnconnectedFlags(invocation, etcd),
       };
     },
   );
@@ -123,6 +128,24 @@ async function connectAndUse<T>(
   } finally {
     client.close();
   }
+}
+
+/** A container without an address gives no connection if another server has the default address. */
+export async function chooseUnconnectedFlags(
+  invocation: Invocation,
+  etcd: HostEtcd | undefined,
+): Promise<CommandFlags> {
+  const unconnected = unconnectedFlags(invocation.io.env);
+  if (etcd?.container === undefined || etcd.clientUrls.length > 0) {
+    return unconnected;
+  }
+  const flags = nameChosenCluster(
+    { ...unconnected, implied: [`--endpoints=${endpointPlaceholder}`] },
+    { typedEndpoints: [], ownMember: etcd },
+  );
+  setCallerFlags(flags);
+  await createPrinter(invocation).hint(linesText(explainPlaceholder(etcd)));
+  return flags;
 }
 
 /** A kine, or a process or container with other data, says nothing about the data of an etcd that `--data-dir` names. */

@@ -15,7 +15,12 @@ import {
 } from '../../etcd/connect/flags.js';
 import type { Resolved } from '../../etcd/connect/resolve-connection.js';
 import { findSudo } from '../../local/find-sudo.js';
-import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
+import {
+  type CommandFlags,
+  endpointPlaceholder,
+  noCommandFlags,
+  pinCluster,
+} from '../../messages/command-flags.js';
 import { variableName } from '../../messages/command-text.js';
 import type { FlagValues } from './command.js';
 import { findDiscovery } from './discover-endpoints.js';
@@ -193,6 +198,30 @@ export function replaceEndpoints(flags: CommandFlags, urls: readonly string[]): 
     etcdscope: replace(flags.etcdscope),
     implied: replace(flags.implied),
     etcdctl: { ...flags.etcdctl, endpoints },
+  };
+}
+
+/** Returns the flags for a local cluster that a command without flags would not open. */
+export function nameChosenCluster(
+  flags: CommandFlags,
+  { typedEndpoints, ownMember }: Pick<Resolved, 'typedEndpoints' | 'ownMember'>,
+): CommandFlags {
+  const pin = (each: CommandFlags): CommandFlags => ({
+    ...pinCluster(each),
+    implied: [],
+    isAmongSeveral: true,
+  });
+  if (typedEndpoints === undefined) {
+    return pin(flags);
+  }
+  if (typedEndpoints.length > 0) {
+    // The server name belongs to the chosen member, and these endpoints lead to the other members.
+    const implied = flags.implied?.filter((word) => !word.startsWith('--tls-server-name=')) ?? [];
+    return pin(replaceEndpoints({ ...flags, implied }, typedEndpoints));
+  }
+  return {
+    ...pin(replaceEndpoints(flags, [endpointPlaceholder])),
+    withoutAddress: { dataDirectory: ownMember?.dataDirectory, flags: flags.etcdscope },
   };
 }
 

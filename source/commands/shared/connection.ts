@@ -23,12 +23,12 @@ import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
 import { findMissingSudo, findSudo, formatOwnProgram } from '../../local/find-sudo.js';
 import { setResolvedFlags } from '../../messages/caller.js';
-import { type CommandFlags, pinCluster } from '../../messages/command-flags.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
 import type { ReadHost } from '../../triage/probe.js';
 import { createPasswordPrompt } from './ask-password.js';
 import { clusterName } from './cluster-name.js';
 import { type Invocation, UsageError } from './command.js';
-import { commandFlagsOf, findAssignments } from './command-flags.js';
+import { commandFlagsOf, findAssignments, nameChosenCluster } from './command-flags.js';
 import { discoverEndpoints } from './discover-endpoints.js';
 import { fileFlag, identityFlag } from './file-flag.js';
 import type { HistoryRequest } from './history/open.js';
@@ -289,7 +289,7 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
     ...(resolved.localRoutes && { reachedUrls: resolved.localRoutes.reachedUrls }),
     ...(missingSudo && { programAsRoot: `sudo ${missingSudo.etcdscope}`, hostSudo: resolved.hostSudo }),
   };
-  const commandFlags = resolved.needsEndpoints ? { ...pinCluster(ofConnection), implied: [] } : ofConnection;
+  const commandFlags = resolved.needsEndpoints ? nameChosenCluster(ofConnection, resolved) : ofConnection;
   setResolvedFlags(commandFlags);
   return {
     contextName,

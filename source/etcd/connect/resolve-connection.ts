@@ -118,6 +118,8 @@ export interface Resolved {
   readonly isOfInstance?: boolean | undefined;
   /** True if `onLocalMember` has chosen a cluster that a command without flags would not open. */
   readonly needsEndpoints?: boolean | undefined;
+  /** Replaces the endpoints in printed commands, if the chosen member has no address. Empty if no member has an address. */
+  readonly typedEndpoints?: readonly string[] | undefined;
   /** The kine on this host, when its files led to it. */
   readonly sqlStore?: HostSqlStore | undefined;
   readonly readHost: (host?: HostFiles) => Promise<DiscoveredHost>;
@@ -233,8 +235,15 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
       ...describeChosen(named, inputs),
       ...ofNamed,
       isOfInstance,
-      needsEndpoints: named.needsEndpoints,
+      ...named.pin,
     };
+  }
+  if (named?.withoutAddress !== undefined) {
+    throw new ConnectionError(
+      `${named.withoutAddress.evidence} is stopped and publishes no port, and another server listens at ${loopback}`,
+      'other',
+      `stop that server while you repair the container, or read the container's log: ${renderForCaller(supervisorOf(named.etcd).commands.log)}`,
+    );
   }
   if (isOtherChosen(discovery.etcd)) {
     throw new ConnectionError(`${findChosenKey()} is gone, or its settings give no connection`);
@@ -279,12 +288,17 @@ function isOtherChosen(etcd: HostEtcd | undefined): boolean {
   return key !== undefined && (etcd === undefined || key !== keyOf(etcd));
 }
 
+interface NamedInstance extends ChosenInstance {
+  /** Set if a command without flags would not open its cluster. */
+  readonly pin?: Partial<Pick<Resolved, 'needsEndpoints' | 'typedEndpoints' | 'notes'>>;
+}
+
 /** Finds the member that `onLocalMember` has chosen, or the member of this host's files if it has local peers. */
 async function chooseNamedInstance(
   { etcd }: Discovery,
   search: DiscoveryInputs,
-  { openHost }: ResolveInputs,
-): Promise<(ChosenInstance & Pick<Resolved, 'needsEndpoints'>) | undefined> {
+  { openHost, acceptsConnections, probeLoopback }: ResolveInputs,
+): Promise<NamedInstance | undefined> {
   const key = isOtherChosen(etcd) ? findChosenKey() : undefined;
   if (key === undefined && (etcd === undefined || !(await mayHaveLocalPeers(search.host, etcd)))) {
     return undefined;
@@ -300,12 +314,18 @@ async function chooseNamedInstance(
   if (cluster === undefined) {
     return undefined;
   }
-  // A stopped container that publishes no port has no endpoint that could be typed.
-  const hasEndpoint = cluster.members[0].candidate.endpoints.length > 0;
-  return {
-    ...(await chooseCluster(cluster, search, openHost)),
-    needsEndpoints: hasEndpoint && !(await isFoundWithoutFlags(search.host, etcd, cluster)),
-  };
+  const chosen = await chooseCluster(cluster, search, openHost);
+  const { explainPlaceholder, findOtherEndpoints } = await import('./discovery/running/typed-endpoints.js');
+  const typedEndpoints = await findOtherEndpoints(cluster, acceptsConnections);
+  // The server at the default address may be missing from the instances, for example if it is a tunnel.
+  const isFound =
+    (await isFoundWithoutFlags(search.host, etcd, cluster)) &&
+    (typedEndpoints === undefined || (await probeLoopback()) === 'silence');
+  if (isFound) {
+    return chosen;
+  }
+  const notes = typedEndpoints?.length === 0 && explainPlaceholder(cluster.members[0].candidate.etcd);
+  return { ...chosen, pin: { needsEndpoints: true, typedEndpoints, ...(notes && { notes }) } };
 }
 
 const describeChosen = (chosen: ChosenInstance, { openHost }: ResolveInputs) => ({

@@ -28,7 +28,8 @@ import type { ProgramCommands } from '../../program/program-commands.js';
 import type { Invocation } from '../../shared/command.js';
 import { type ConnectionTarget, withClient } from '../../shared/connection.js';
 import { readIgnoredNames } from '../../shared/ignored-findings.js';
-import { write } from '../../shared/output/write.js';
+import { createPrinter } from '../../shared/output/printer.js';
+import { linesText, write } from '../../shared/output/write.js';
 import { confirmAndRunPlan } from '../run-maintenance.js';
 import { reportInterruption } from './interruption.js';
 import { claimAgain, waitForClusterLock } from './last-check.js';
@@ -83,6 +84,9 @@ async function repair(
   const { invocation, mayChange } = session;
   const { io } = invocation;
   const { commandFlags } = target;
+  if (commandFlags.withoutAddress !== undefined) {
+    await createPrinter(invocation).hint(linesText(target.notes));
+  }
   const { value, failed } = await collectFailedReads(async () => {
     const chosen = await chooseRemedy(diagnosis);
     return {

@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import { rm } from 'node:fs/promises';
 import { DatabaseSync } from 'node:sqlite';
 import { after, test } from 'node:test';
+import { chooseUnconnectedFlags } from '../../../../../source/commands/change/stopped-member.js';
+import type { Invocation } from '../../../../../source/commands/shared/command.js';
+import { commandFlagsOf, nameChosenCluster } from '../../../../../source/commands/shared/command-flags.js';
 import { onLocalMember } from '../../../../../source/etcd/connect/discovery/chosen-member.js';
 import { findMember } from '../../../../../source/etcd/connect/discovery/discover.js';
 import {
@@ -13,7 +16,7 @@ import { keyOf } from '../../../../../source/etcd/distributions/installation.js'
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { noCommandFlags } from '../../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../../source/messages/command-text.js';
-import { onExamined } from '../../../../../source/messages/typed-command.js';
+import { onExamined, onThisHost, type TypedCommand } from '../../../../../source/messages/typed-command.js';
 import { createAuthority } from '../../../../support/etcd/certificates.js';
 import type { HostTree } from '../../../../support/hosts/host-tree.js';
 import { addProcess, describeDocker, resolve } from '../../../../support/hosts/instances.js';
@@ -395,12 +398,78 @@ test('a chosen member is the own member, and no other takes its place', async (t
 test('commands name the endpoints of a chosen member only if they would not find its cluster without them', async (t) => {
   const host = await tree(t);
   const needsEndpoints = (name: string) =>
-    onLocalMember(containerKey(name, 1), async () => (await resolve(host)).needsEndpoints);
+    onLocalMember(containerKey(name, 1), async () => (await resolve(host)).needsEndpoints === true);
   await addProject(host, { name: 'shop' });
   assert.equal(await needsEndpoints('shop'), false);
   // The second member of this project has the default address.
   await addProject(host, { name: 'blog', published: 379 });
   assert.deepEqual([await needsEndpoints('shop'), await needsEndpoints('blog')], [true, false]);
+});
+
+/** Prints commands as they follow `--data-dir` for the first member of `shop`. */
+const printChosen = (host: HostTree, ...commands: readonly TypedCommand[]) =>
+  onLocalMember(containerKey('shop', 1), async () => {
+    const resolved = await resolve(host);
+    const found = commandFlagsOf({ ...resolved, flags: new Map(), shell: {} });
+    const flags = resolved.needsEndpoints ? nameChosenCluster(found, resolved) : found;
+    return { lines: commands.map((each) => commandText(each, flags)), notes: resolved.notes.join('\n') };
+  });
+const compact = { program: 'etcdctl', words: ['compact', '5'] } as const;
+
+test('the commands for a stopped container without a published port never reach its twin', async (t) => {
+  const host = await tree(t);
+  const stopped = ['stopped', 'stopped', 'stopped'] as const;
+  const shop = { name: 'shop', published: 'none', args: (n: number) => [`--data-dir=/tls/${n}`] } as const;
+  await host.write({ '/srv/tls/1/file': '' });
+  await addProject(host, { ...shop, states: stopped });
+  assert.deepEqual((await printChosen(host, onExamined('triage'))).lines, ['etcdscope triage']);
+  await addProject(host, { name: 'blog', published: 379 });
+  const { lines, notes } = await printChosen(
+    host,
+    onExamined('disarm'),
+    onThisHost('triage'),
+    compact,
+    { ...onExamined('defrag'), endpoints: ['http://0.0.0.0:2379'] },
+    onExamined('repair'),
+    onThisHost('rescue'),
+    onExamined('rejoin', '--data-dir', '/srv/tls/2'),
+  );
+  assert.deepEqual(lines, [
+    'etcdscope disarm --endpoints=URL',
+    'etcdscope triage --endpoints=URL',
+    'etcdctl --endpoints=URL compact 5',
+    'etcdscope defrag --endpoints=URL',
+    'etcdscope repair --data-dir /srv/tls/1',
+    'etcdscope rescue --data-dir /srv/tls/1',
+    'etcdscope rejoin --data-dir /srv/tls/2',
+  ]);
+  assert.match(notes, /replace URL .*\n.*docker inspect .* shop-etcd1$/u);
+  await addProject(host, { ...shop, states: ['stopped', 'running', 'stopped'] });
+  assert.deepEqual((await printChosen(host, onExamined('disarm'), compact)).lines, [
+    'etcdscope disarm --endpoints=http://172.18.0.12:2379',
+    'etcdctl --endpoints=http://172.18.0.12:2379 compact 5',
+  ]);
+});
+
+test('the commands for a stopped container do not name a port that its twin has taken', async (t) => {
+  const host = await tree(t);
+  await addProject(host, { name: 'shop', states: ['stopped', 'stopped', 'stopped'] });
+  await addProject(host, { name: 'blog' });
+  assert.deepEqual((await printChosen(host, compact)).lines, ['etcdctl --endpoints=URL compact 5']);
+});
+
+test('a single stopped container without a port gets no connection to the server at the default address', async (t) => {
+  const host = await tree(t);
+  await addProject(host, { name: 'shop', published: 'none', states: ['stopped'] });
+  await assert.rejects(printChosen(host), /another server listens at 127\.0\.0\.1:2379.*docker logs/su);
+  // `rescue` and `rejoin` go on without a connection.
+  const [etcd] = await listLocalMembers(machineHostFiles(host.root));
+  const invocation = { flags: new Map([['write-out', 'json']]), io: { env: {} } } as unknown as Invocation;
+  const flags = await chooseUnconnectedFlags(invocation, etcd);
+  assert.deepEqual(
+    [onExamined('triage'), compact].map((each) => commandText(each, flags)),
+    ['etcdscope triage --endpoints=URL', 'etcdctl --endpoints=URL compact 5'],
+  );
 });
 
 test('three processes are one cluster, also at one port of three loopback addresses', async (t) => {
@@ -538,6 +607,10 @@ test("Podman's SQLite database has the networks, the policy and the labels of po
   database.close();
   const { members = [] } = await (await resolve(host)).readHost();
   assert.equal(members.length, 3);
+  assert.deepEqual(
+    members.map(({ forceNewClusterIn }) => forceNewClusterIn),
+    [undefined, undefined, []],
+  );
   assert.deepEqual(members[2]?.container, {
     state: 'stopped',
     restartPolicy: 'always',
