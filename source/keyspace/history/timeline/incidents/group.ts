@@ -196,17 +196,17 @@ class Grouping {
 
   /** Batches stay in one directory, or follow the order of their keys. A batch that was not full needs both. */
   #continuesBatch(draft: Draft | undefined, key: ByteString, keys = 1): boolean {
-    const last = draft?.deletions.at(-1)?.key;
-    if (draft === undefined || last === undefined) {
+    const [first, last] = [draft?.deletions[0]?.key, draft?.deletions.at(-1)?.key];
+    if (draft === undefined || first === undefined || last === undefined) {
       return false;
     }
-    const signs = [findDirectory(key) === findDirectory(last), key > last];
     const before = this.#batchSizes.get(draft) ?? 0;
     if (isFullBatch(before) || (hasSharedKeys(before) && keys === slowBatchKeysMin)) {
-      return signs.includes(true);
+      return key > last || findDirectory(key) === findDirectory(last);
     }
     const isFirstBatch = draft.fromRevision === draft.toRevision;
-    return !isFirstBatch && !signs.includes(false);
+    // The earlier batches may span many subdirectories of the deleted directory.
+    return !isFirstBatch && key > last && key.startsWith(findDirectory(findCommonPrefix(first, last)));
   }
 
   addSingle(deletion: Deletion): void {

@@ -114,6 +114,21 @@ const stories: Readonly<Record<string, (cluster: Cluster, namespace: string) => 
       history.write(keys.slice(start, start + 100).map((key) => [key, undefined]));
     }
   },
+  'two prefixes with a directory for each key, in the shrinking batches of a slow etcd'(
+    { history, expected },
+    name,
+  ) {
+    const listKeys = (prefix: string) =>
+      Array.from({ length: 200 }, (_, index) => `/${name}/${prefix}/${1_000 + index}/value`);
+    const prefixes = [listKeys('a'), listKeys('b')];
+    history.write(prefixes.flat().map((key) => [key, 'x']));
+    for (const keys of prefixes) {
+      expected.set(history.revision + 1, [...keys]);
+      for (const size of [100, 50, 25, 12, 13]) {
+        history.write(keys.splice(0, size).map((key) => [key, undefined]));
+      }
+    }
+  },
   'routine deletions'(cluster, namespace) {
     const owned = [`jobs/${namespace}/nightly-1`, `replicasets/${namespace}/web-1`, `pods/${namespace}/db-0`];
     for (const path of [...owned, `leases/${namespace}/lock`, `events/${namespace}/one`]) {
