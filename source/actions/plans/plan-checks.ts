@@ -159,11 +159,13 @@ function describeSilence(silent: readonly MemberEvidence[]): string {
   const names = formatList(silent.map(memberLabel));
   const urls = silent.flatMap(({ endpoint }) => endpoint ?? []).map((url) => safeText(url));
   const [verb, subject, advice] =
-    silent.length === 1 ? ['does', 'it is', 'start or replace it'] : ['do', 'they are', 'start them'];
+    silent.length === 1
+      ? ['does', 'it is', 'start or replace it first']
+      : ['do', 'they are', 'start them first'];
   if (urls.length === 0 || silent.every(({ contact }) => contact?.isConnected === false)) {
-    return `${names} ${verb} not respond: ${advice} first`;
+    return `${names} ${verb} not respond: ${advice}`;
   }
-  return `${names} ${verb} not respond at ${formatList(urls)}: if ${subject} down, ${advice} first`;
+  return `${names} ${verb} not respond at ${formatList(urls)}: if ${subject} down, ${advice}`;
 }
 
 /**
