@@ -6,9 +6,12 @@ cd "$(dirname "$0")/.."
 
 declare -A releases=([3.5]=v3.5.21 [3.6]=v3.6.16 [3.7]=v3.7.4)
 
+# These releases are published with Go 1.26 or older. Go 1.27 has another JSON decoder, whose errors differ.
+export GOEXPERIMENT=nojsonv2
+
 build() {
   local version=$1 home=$2
-  if [ -x "$home/bin/etcdutl" ] && [ "$(cat "$home/version" 2>/dev/null)" = "$version" ]; then
+  if [ -x "$home/bin/etcdutl" ] && [ "$(cat "$home/version" 2>/dev/null)" = "$version $GOEXPERIMENT" ]; then
     return
   fi
   mkdir -p "$home/bin"
@@ -38,7 +41,7 @@ GO
   go build -ldflags=-w -o bin/etcd go.etcd.io/etcd/server/v3
   go build -ldflags=-w -o bin/etcdctl go.etcd.io/etcd/etcdctl/v3
   go build -ldflags=-w -o bin/etcdutl go.etcd.io/etcd/etcdutl/v3
-  echo "$version" > version
+  echo "$version $GOEXPERIMENT" > version
 }
 
 if [ $# -eq 0 ]; then
