@@ -112,8 +112,10 @@ function randomPod(random: SeededRandom) {
     spec.restartPolicy !== 'Always' &&
     phase !== 'Failed' &&
     status.containerStatuses?.every(({ state }) => state.terminated?.reason === 'Completed');
+  const [createdMs, isDeleted] = [time(), random.chance(15)];
   return {
-    stored: pod(time(), spec, status, random.chance(15) ? { deletionTimestamp: stamp(time()) } : {}),
+    stored: pod(createdMs, spec, status, isDeleted ? { deletionTimestamp: stamp(time()) } : {}),
+    isDeleted,
     needsCause:
       phase !== 'Succeeded' &&
       !isDone &&
@@ -121,18 +123,26 @@ function randomPod(random: SeededRandom) {
   };
 }
 
+/** The tail differs from kubectl in one status: a deleted pod that exits with an error during its shutdown stays Terminating. */
+const undoShutdownStatus = (ofTail: string | undefined, ofTable: unknown, isDeleted: boolean) =>
+  isDeleted && ofTail === 'Terminating' && ofTable === 'Error' ? ofTable : ofTail;
+
 test('any pod has the status and colour of the table, and a cause and a time if it is not ready', async (t) => {
   const seed = testSeed();
   t.diagnostic(`TEST_SEED=${seed}`);
   const random = seededRandom(seed);
   for (let round = 0; round < Number(process.env['ETCDSCOPE_SEEDS'] ?? 200); round += 1) {
-    const { stored, needsCause } = randomPod(random);
+    const { stored, needsCause, isDeleted } = randomPod(random);
     const whole = describeValue(stored.value);
     assert.ok(whole.kind === 'object');
     const [header = [], , row = []] = await layOut([stored]);
     const [heading, text] = [rowText(header), rowText(row)];
-    const [, , status, restarts] = podTable.cells(whole.tree, nowMs);
-    assert.deepEqual(text.trim().split(/ +/u).slice(1, 3), [status, String(restarts).split(' ')[0]]);
+    const [, , ofTable, restarts] = podTable.cells(whole.tree, nowMs);
+    const [, status, shownRestarts] = text.trim().split(/ +/u);
+    assert.deepEqual(
+      [undoShutdownStatus(status, ofTable, isDeleted), shownRestarts],
+      [ofTable, String(restarts).split(' ')[0]],
+    );
     const tone = row.find((each) => each.text === status)?.tone;
     const severity = podTable.isHealthy(whole.tree, nowMs) ? undefined : podTable.severityOf?.(whole.tree);
     assert.equal(tone === 'plain' || tone === 'dim' ? undefined : tone, severity, text);
@@ -289,12 +299,15 @@ describe('a pod has one status and one count of restarts', () => {
     const seed = testSeed();
     const random = seededRandom(seed);
     for (let round = 0; round < 300; round += 1) {
-      const views = await readViews(randomPod(random).stored);
-      assert.equal(
-        new Set(Object.values(views)).size,
-        1,
-        `seed ${seed}, round ${round}: ${JSON.stringify(views)}`,
-      );
+      const { stored, isDeleted } = randomPod(random);
+      const views = await readViews(stored);
+      const [ofTable] = views['table']?.split(' ') ?? [];
+      const texts = Object.entries(views).map(([view, text]) => {
+        const [status, restarts] = text.split(' ');
+        const isOfTail = ['tail', 'json', 'cause'].includes(view);
+        return `${isOfTail ? undoShutdownStatus(status, ofTable, isDeleted) : status} ${restarts}`;
+      });
+      assert.equal(new Set(texts).size, 1, `seed ${seed}, round ${round}: ${JSON.stringify(views)}`);
     }
   });
 });
