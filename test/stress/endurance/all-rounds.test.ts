@@ -13,6 +13,8 @@ const files = globSync('**/*.test.{ts,tsx}', { cwd: unit })
   .map((file) => path.join(unit, file))
   .filter((file) => /(scaleRounds|testSeed)\(/u.test(readFileSync(file, 'utf8')))
   .sort();
+// Ink has a top-level await. If several files begin to import it at once, one import can end before Ink is evaluated.
+await import('ink');
 const loads = await Promise.allSettled(files.map((file) => import(pathToFileURL(file).href)));
 
 test('every file with random tests has loaded to its end', () => {

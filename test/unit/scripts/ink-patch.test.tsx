@@ -15,7 +15,9 @@ async function loadInk(query: string) {
   const hooks = registerHooks({
     resolve(specifier, context, next) {
       const found = next(specifier, context);
-      return found.url.startsWith(inkFolder) ? { ...found, url: found.url + query } : found;
+      // Other test files may load in this process at the same time, and must get the patched Ink.
+      const isOwnImport = context.parentURL === import.meta.url || context.parentURL?.endsWith(query);
+      return isOwnImport && found.url.startsWith(inkFolder) ? { ...found, url: found.url + query } : found;
     },
   });
   try {
