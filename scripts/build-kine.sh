@@ -9,7 +9,7 @@ version=v0.17.6
 home=$PWD/.cache/kine
 
 if [ "$(cat "$home/version" 2>/dev/null)" != "$version" ]; then
-  # Without optimization, SQLite compiles in a fraction of the time. With etcd's experiment, the builds share compiled packages.
-  GOEXPERIMENT=nojsonv2 CGO_ENABLED=1 CGO_CFLAGS=-O0 GOBIN=$home/bin go install -ldflags=-w "github.com/k3s-io/kine@$version"
+  # Without optimization, SQLite compiles in a fraction of the time.
+  CGO_ENABLED=1 CGO_CFLAGS=-O0 GOBIN=$home/bin go install -ldflags=-w "github.com/k3s-io/kine@$version"
   echo "$version" > "$home/version"
 fi
