@@ -2,6 +2,7 @@
 
 import { basename, dirname } from 'node:path';
 import { formatList } from '../../../../base/text/format-list.js';
+import { safeText } from '../../../../base/text/safe-text.js';
 import { readText } from '../../../../host/host-files.js';
 import { findFlagPath } from '../../../../host/host-path.js';
 import { isWithin, resolveLinks } from '../../../../host/resolve-links.js';
@@ -48,6 +49,9 @@ export async function checkSandbox(member: Member): Promise<Result | undefined> 
   const obsolete = missing.filter((rule) => !absent.some(({ path }) => isWithin(path, rule.path)));
   const settings = listCorrections(rules, denials, obsolete);
   const corrected = await readSandbox(host, name, [...texts, ['[Service]', ...settings].join('\n')]);
+  // A printed command would have escapes in place of a path's control characters.
+  const canBeTyped = settings.every((setting) => safeText(setting) === setting);
+  const isSufficient = corrected !== undefined && listDenials(corrected, needs).length === 0;
   const lines = (await Promise.all(files.map((path) => readLines(host, path)))).flat();
   return configurationCause('unit-sandbox', {
     ...describeFaults(lines, rules, denials, missing),
@@ -56,8 +60,7 @@ export async function checkSandbox(member: Member): Promise<Result | undefined> 
       unit: name,
       lastDropIn: files.slice(1).at(-1),
       absent: absent.map(({ path }) => path),
-      sufficientSettings:
-        corrected === undefined || listDenials(corrected, needs).length > 0 ? undefined : settings,
+      sufficientSettings: canBeTyped && isSufficient ? settings : undefined,
     },
   });
 }

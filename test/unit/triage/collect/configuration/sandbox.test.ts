@@ -67,6 +67,12 @@ test('a link is judged by its target', async (t) => {
   assert.match(listCommandLines(await examine(host)).join(), /ReadWritePaths=\/srv\/etcd/u);
 });
 
+test('no drop-in is printed for a path with a control character, which the command would spell differently', async (t) => {
+  const host = await createYamlHost(t, directoryKeys, `${strict}ReadWritePaths=/srv/etcd /gone\u001b`);
+  const found = await examine(host);
+  assert.deepEqual([found.causes.map(({ id }) => id), listCommandLines(found)], [['unit-sandbox'], []]);
+});
+
 test('a drop-in for all services can turn the sandbox off', async (t) => {
   const host = await createYamlHost(t, directoryKeys, strict);
   await host.write({ '/run/systemd/system/service.d/lxc.conf': '[Service]\nProtectSystem=no\n' });
