@@ -101,7 +101,8 @@ test('no check fails on a damaged unit, environment file or configuration file',
       (reason) => !expectedReasons.some((each) => each.test(reason)),
     );
     assert.deepEqual(unexplained, [], `TEST_SEED=${seed}`);
-    const text = JSON.stringify(found);
+    // The details are the input of the advice. They have the file's own text, and are never shown.
+    const text = JSON.stringify(found, (name, value) => (name === 'details' ? undefined : value));
     assert.doesNotMatch(text, /\\u001b|\u202e|undefined|Invalid|is not a function/u, `TEST_SEED=${seed}`);
   }
 });
