@@ -10,9 +10,10 @@ import { boundHeap } from '../../../source/base/heap-bounds.js';
 const livingMax = 150_000;
 const objectsMax = 3_000_000;
 /**
- * Number of objects in one turn of the event loop. Runs of the garbage collector are reported between turns.
+ * Number of objects in one turn of the event loop. A collection is reported a few turns later. If those turns held further
+ * collections, the young generation would double a varying number of times before the bound is set.
  */
-const turnObjects = 20_000;
+const turnObjects = 1_000;
 
 const living = new Array<object>(livingMax);
 let made = 0;
