@@ -82,8 +82,6 @@ export function timeOfRevision(clock: RevisionClock, revision: number): MomentTi
   return { atMs: before.atMs + Math.round(spanMs * share), doubtMs: spanMs };
 }
 
-/** A bracket that is this narrow is exact enough. */
-const closeMs = 1_000;
 const probesMax = 32;
 
 /**
@@ -100,15 +98,8 @@ export async function narrowBracket(
   let { before, after } = bracket;
   /** The clock did not tick between `before` and this revision. */
   let low = before.revision;
-  for (let probe = 0; probe < probesMax; probe += 1) {
-    const isClose = after.atMs - before.atMs <= closeMs || after.revision - low <= 1;
-    if (isClose) {
-      break;
-    }
-    const middle = low + Math.max(1, Math.floor((after.revision - low) / 2));
-    if (middle >= after.revision) {
-      break;
-    }
+  for (let probe = 0; probe < probesMax && after.revision - low > 1; probe += 1) {
+    const middle = low + Math.floor((after.revision - low) / 2);
     const tick = await lastTickAt(middle);
     if (tick === undefined || tick.revision <= low) {
       low = middle;

@@ -89,6 +89,19 @@ describe('narrowing by a clock in the store', () => {
     assert.ok(asked.length <= 32, `${asked.length}`);
   });
 
+  test('finds a sample between two samples that are less than a second apart', async () => {
+    const samples = [
+      { revision: 1, atMs: 0 },
+      { revision: 4, atMs: 200 },
+      { revision: 10, atMs: 400 },
+    ] as const;
+    const lastAt = async (revision: number) => samples.findLast((each) => each.revision <= revision);
+    assert.deepEqual(await narrowBracket({ before: samples[0], after: samples[2] }, 300, lastAt), {
+      before: samples[1],
+      after: samples[2],
+    });
+  });
+
   test('continues at revisions without the clock', async () => {
     const start = { revision: 1, atMs: Number.NEGATIVE_INFINITY };
     const found = await narrowBracket({ before: start, after }, 5_000, tickAt([]));
