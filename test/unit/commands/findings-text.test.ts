@@ -107,7 +107,7 @@ test('a remark that waits for the operator has its command, however many remarks
 test('one cause in three files is one finding with the commands for each, and --all has three', () => {
   const findings = ['/etc/a.conf', '/etc/b.conf', '/root/c.conf'].map((path) =>
     findingOf('kubeconfig-broken', 'warning', {
-      file: path,
+      path,
       title: `${path} names port 1`,
       next: 'correct the port',
       commands: [hostCommand('edit', path)],
@@ -121,7 +121,7 @@ test('one cause in three files is one finding with the commands for each, and --
   );
   const other = findingOf('kubeconfig-broken', 'warning', {
     ...findings[0],
-    file: '/etc/d.conf',
+    path: '/etc/d.conf',
     title: '/etc/d.conf names port 2',
   });
   assert.equal(count(print([...findings, other])), 2);
