@@ -101,8 +101,9 @@ test('no check fails on a damaged unit, environment file or configuration file',
       (reason) => !expectedReasons.some((each) => each.test(reason)),
     );
     assert.deepEqual(unexplained, [], `TEST_SEED=${seed}`);
+    assert.doesNotMatch(JSON.stringify(found), /undefined|Invalid|is not a function/u, `TEST_SEED=${seed}`);
     // The details are the input of the advice. They have the file's own text, and are never shown.
-    const text = JSON.stringify(found, (name, value) => (name === 'details' ? undefined : value));
-    assert.doesNotMatch(text, /\\u001b|\u202e|undefined|Invalid|is not a function/u, `TEST_SEED=${seed}`);
+    const shown = JSON.stringify(found, (name, value) => (name === 'details' ? undefined : value));
+    assert.doesNotMatch(shown, /\\u001b|\u202e/u, `TEST_SEED=${seed}`);
   }
 });
