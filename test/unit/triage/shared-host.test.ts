@@ -249,3 +249,18 @@ test('a new member that a local container runs gets no command that would start 
   assert.doesNotMatch(describe('m3'), /initial-cluster/u);
   assert.match(describe('m4'), /initial-cluster/u);
 });
+
+test('a stopped container whose data cannot be read is started only after a check of the keys', () => {
+  const evidence = composeHost({}, {}, stopped);
+  const installations = evidence.installations?.map(({ etcd, ...local }) => ({
+    ...local,
+    etcd: etcd && { ...etcd, dataDirectory: undefined },
+  }));
+  const { next, commands = [] } = findProblem({ ...evidence, installations }, 'member-down');
+  assert.deepEqual(commands, []);
+  assert.match(
+    next,
+    /etcdscope tree.*etcdscope open DIRECTORY.*Only if all keys are there.*docker start app-m3-1$/su,
+  );
+  assert.doesNotMatch(next, /member replace/u);
+});

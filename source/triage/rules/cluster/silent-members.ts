@@ -6,8 +6,8 @@ import { dropPeriod } from '../../../base/text/sentence.js';
 import { listStartCommands } from '../../../etcd/distributions/printed-steps.js';
 import { findValidityState } from '../../../host/credentials/validity.js';
 import { findFailure, findValue, type ProbeFailureReason } from '../../../host/probe-result.js';
-import { message, setting, type Text } from '../../../messages/message.js';
-import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
+import { joinTexts, message, setting, type Text } from '../../../messages/message.js';
+import { onExamined, onOtherHost, withoutCluster } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { mayRun, measureMargin } from '../../evidence/cluster/margin.js';
 import { findMembersInContact } from '../../evidence/cluster/measured-members.js';
@@ -155,7 +155,10 @@ function judgeDownVoters(evidence: ClusterEvidence, down: Group<MemberEvidence>)
   };
 }
 
-/** `findDownMember` does not report a container without a volume if its storage driver hides the data. */
+/**
+ * `findDownMember` does not report a container without a volume if its storage driver hides the data. That data may be the
+ * only copy, because members that were created again form an empty cluster with the same ids. A start would mix the two.
+ */
 function suggestContainerStart(evidence: ClusterEvidence, down: Group<MemberEvidence>): Advice | undefined {
   const startable = down
     .flatMap((member) => findLocal(findSharedView(evidence, member))?.etcd ?? [])
@@ -165,9 +168,17 @@ function suggestContainerStart(evidence: ClusterEvidence, down: Group<MemberEvid
   if (startable.length < down.length || !evidence.quorumRead.known) {
     return undefined;
   }
+  const starts = joinTexts(
+    startable.flatMap((etcd) => listStartCommands(etcd, 'down')),
+    '; ',
+  );
   return {
-    next: `start ${namesOf(down)}. Do not remove a container: without a volume, the data of its member is inside it`,
-    commands: startable.flatMap((etcd) => listStartCommands(etcd, 'down')),
+    next: [
+      message`the data of ${namesOf(down)} is in no volume and cannot be read, so first check that the running members have your keys: ${onExamined('tree')}`,
+      message`if keys are missing, do not start or remove any container. Copy the data directory out of the stopped container with the command cp of its runtime, and open the copy: ${withoutCluster('open', 'DIRECTORY')}`,
+      message`only if all keys are there, start ${namesOf(down)}: ${starts}`,
+    ],
+    commands: [],
   };
 }
 
