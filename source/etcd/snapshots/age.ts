@@ -227,7 +227,7 @@ export async function readIdentities(path: string, signal?: AbortSignal): Promis
     );
   }
   const { Decrypter } = await loadAge();
-  const lines = await readKeyLines(`--identity ${safeText(path)}`, path, signal);
+  const lines = await readKeyLines('--identity', path, signal);
   return lines.map(({ text, place }) => {
     try {
       new Decrypter().addIdentity(text);
@@ -239,9 +239,6 @@ export async function readIdentities(path: string, signal?: AbortSignal): Promis
 }
 
 function describeNonIdentity(line: string): string {
-  if (isAgeFile(Buffer.from(line))) {
-    return 'is encrypted: if it is a key with a passphrase, use --identity <(age --decrypt FILE)';
-  }
   if (isSshKey(line) || line.startsWith('AGE-PLUGIN-')) {
     const kind = isSshKey(line) ? 'an SSH key' : "a plugin's key";
     return `is ${kind}, which etcdscope cannot use: decrypt the backup first with age --decrypt`;
@@ -260,7 +257,7 @@ export async function readRecipients(value: string, signal?: AbortSignal): Promi
   const isKey = /^\s*age1[a-z\d]+\s*$/iu.test(value) || hasPrivateKey(value) || isSshKey(value);
   const lines = isKey
     ? [{ text: value.trim(), place: 'the value of --encrypt-to' }]
-    : await readKeyLines(`--encrypt-to ${safeText(value)}`, value, signal);
+    : await readKeyLines('--encrypt-to', value, signal);
   const { Encrypter } = await loadAge();
   for (const { text, place } of lines) {
     try {
@@ -287,19 +284,33 @@ function describeNonRecipient(line: string): string {
     : 'is not a complete public key (age1...): copy it again from age-keygen -y';
 }
 
+const adviceForEncryptedFile = {
+  '--identity': 'if it is a key with a passphrase, use --identity <(age --decrypt FILE)',
+  '--encrypt-to': 'give the public key that age-keygen -y prints',
+};
+
 /** Returns the lines that are neither empty nor comments. There is at least one. */
 async function readKeyLines(
-  label: string,
+  flag: keyof typeof adviceForEncryptedFile,
   path: string,
   signal: AbortSignal | undefined,
 ): Promise<readonly { readonly text: string; readonly place: string }[]> {
+  const label = `${flag} ${safeText(path)}`;
+  // An encrypted file is binary, so it has to be recognized before it is decoded as text.
   const content = await readBoundedFile(path, smallFileBytesMax, signal)
-    .then(textOfUserFile)
+    .then((bytes) =>
+      isAgeFile(bytes)
+        ? { kind: 'encrypted' as const }
+        : { kind: 'text' as const, text: textOfUserFile(bytes) },
+    )
     .catch((error: unknown) => {
       signal?.throwIfAborted();
       throw new ArchiveError(`${label} cannot be read: ${safeText(reasonOf(error))}.`);
     });
-  const lines = content
+  if (content.kind === 'encrypted') {
+    throw new ArchiveError(`${label} is encrypted: ${adviceForEncryptedFile[flag]}.`);
+  }
+  const lines = content.text
     .split('\n')
     .map((line, index) => ({ text: line.trim(), place: `${label}, line ${index + 1},` }))
     .filter(({ text }) => text !== '' && !text.startsWith('#'));

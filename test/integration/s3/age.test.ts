@@ -114,13 +114,22 @@ test('key files are read as people have them, and no message quotes a key', asyn
     one.recipient,
     other.recipient,
   ]);
+  // A short ciphertext has a NUL byte only by chance. This one is long enough to have hundreds.
+  const padded = Buffer.from(one.text.padEnd(100_000, '\n'));
+  const encrypted = age(padded, '-r', other.recipient);
+  assert.ok(encrypted.includes(0));
   const refusals: readonly (readonly [() => Promise<unknown>, RegExp])[] = [
     [() => readIdentities(one.identity), /takes a file/u],
     [() => readIdentities(fileWith(one.recipient)), /line 1, is a public key/u],
     [() => readIdentities(fileWith(one.text.slice(0, -5))), /line 3, is not a complete private key/u],
     [() => readIdentities(fileWith('-----BEGIN OPENSSH PRIVATE KEY-----\nb3Bl')), /an SSH key/u],
     [() => readIdentities(fileWith('AGE-PLUGIN-YUBIKEY-1QQQ')), /a plugin's key/u],
-    [() => readIdentities(fileWith(age(Buffer.from(one.text), '-r', other.recipient))), /passphrase/u],
+    [() => readIdentities(fileWith(encrypted)), /is encrypted: .* passphrase/u],
+    [
+      () => readIdentities(fileWith(age(padded, '-a', '-r', other.recipient))),
+      /is encrypted: .* passphrase/u,
+    ],
+    [() => readRecipients(fileWith(encrypted)), /is encrypted: give the public key/u],
     [() => readIdentities(fileWith('# nothing\n')), /has no key/u],
     [() => readIdentities(`${one.path}.missing`), /no such file/u],
     [() => readRecipients(one.identity), /is a private key/u],
