@@ -113,7 +113,7 @@ export function applyVerdicts(rows: readonly ObjectRow[], judged: readonly Objec
   return replaceRows(rows, turned, new Set(turned.map(({ key }) => key)));
 }
 
-/** Judges again the rows that may have become unhealthy by waiting, such as a pod that does not start. */
+/** Judges again the rows that may have turned by waiting: a pod that does not start, or that has outlasted its crash loop. */
 export function judgeAgain(rows: readonly ObjectRow[], table: ObjectTable, nowMs: number): AppliedChanges {
   const turned = rows.flatMap((row) => {
     const isTurned =

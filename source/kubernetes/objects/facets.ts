@@ -54,10 +54,10 @@ function annotationFacet(label: string, name: string, ...holder: readonly string
   return { label, of: (object) => textAt(object, ...path, name), covers: [`${path.join('.')}[${name}]`] };
 }
 
-/** A status that only becomes a problem with time, such as ContainerCreating, has no rating. */
+/** A status whose health depends on the time has no rating: ContainerCreating, or Running after a crash. */
 function rateStatus(pod: KubeMap): Rating | undefined {
-  const { severity, fromMs } = judgePod(pod);
-  return fromMs === 0 ? severity : undefined;
+  const { severity, fromMs, loopEndMs } = judgePod(pod);
+  return fromMs === 0 && loopEndMs === undefined ? severity : undefined;
 }
 
 function rateReadiness(pod: KubeMap, before: KubeMap | undefined): Rating | undefined {

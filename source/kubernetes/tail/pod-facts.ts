@@ -2,6 +2,7 @@ import { secondMs } from '../../base/text/quantities.js';
 import { messageAt } from '../codec/message.js';
 import { type KubeMap, type KubeTree, listAt, textAt, textsAt, valueAt } from '../codec/tree.js';
 import { findAwaitedScheduler } from '../objects/awaited-scheduler.js';
+import { findLoopEndMs } from '../objects/crash-loop.js';
 import { explainEnd, isLostByRuntime } from '../objects/lost-container.js';
 import { findEndPhase, judgePod, type PodHealth, summarizePod } from '../objects/tables/pods.js';
 import { findCondition, isConditionTrue, isSet, numberAt } from '../objects/tables/read-fields.js';
@@ -40,6 +41,8 @@ export interface ContainerFacts {
   readonly hasRecovered: boolean;
   /** The start of its present run. Undefined unless it runs. */
   readonly runningMs: number | undefined;
+  /** When its crash loop is over, if it keeps running. */
+  readonly loopEndMs: number | undefined;
   /** The longest time from the first failure of its liveness probe to its end. 0 without that probe. */
   readonly livenessKillMs: number;
   readonly waiting: Explanation | undefined;
@@ -358,6 +361,7 @@ function readContainer(
       restarts,
       hasRecovered: valueAt(status, 'ready') === true || (isSet(ended) && !hasFailed),
       runningMs: timeAt(status, 'state', 'running', 'startedAt'),
+      loopEndMs: findLoopEndMs(status),
       livenessKillMs: readKillMs(pod, valueAt(spec, 'livenessProbe')),
       waiting: usualWaits.has(reason)
         ? undefined

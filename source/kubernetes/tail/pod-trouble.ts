@@ -100,19 +100,11 @@ function explainFailure(pod: PodFacts, events: readonly EventFacts[], nowMs: num
 const findRestartMs = ({ exit, runningMs }: ContainerFacts): number | undefined =>
   exit && (runningMs ?? exit.finishedMs);
 
-/**
- * A container in a crash loop is ready between its crashes. As for the kubelet's back-off, a loop is a second crash
- * after a run of less than ten minutes. It is over once the present run has clearly outlasted that run.
- */
-function isStillCrashing(container: ContainerFacts, nowMs: number): boolean {
-  const { exit, restarts, runningMs, hasRecovered } = container;
+function isStillCrashing({ exit, hasRecovered, loopEndMs }: ContainerFacts, nowMs: number): boolean {
   if (exit === undefined || exit.isLost) {
     return false;
   }
-  const { finishedMs = 0, startedMs = finishedMs } = exit;
-  const ranMs = finishedMs - startedMs;
-  const isLoop = restarts > 1 && ranMs < recentMs && runningMs !== undefined;
-  return !hasRecovered || (isLoop && nowMs - runningMs <= Math.max(graceMs, 2 * ranMs));
+  return !hasRecovered || (loopEndMs !== undefined && nowMs <= loopEndMs);
 }
 
 function explainRestart(pod: PodFacts, events: readonly EventFacts[], nowMs: number): Trouble | undefined {

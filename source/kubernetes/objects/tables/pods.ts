@@ -1,5 +1,6 @@
 import { isBeingDeleted } from '../../codec/deletion.js';
 import { type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../../codec/tree.js';
+import { findLoopEndMs, mayLoop, presentRunField, previousRunFields } from '../crash-loop.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
 import {
   ageOf,
@@ -27,13 +28,12 @@ const nothing = 'nothing';
 
 const containerFields = [
   'ready',
-  'restartCount',
   `state.running.${nothing}`,
   'state.waiting.reason',
   'state.terminated.reason',
   'state.terminated.exitCode',
   'state.terminated.signal',
-  'lastState.terminated.finishedAt',
+  ...previousRunFields,
 ];
 
 /** Health needs these of every pod. Narrow rows do not, and are made faster without them. */
@@ -67,6 +67,7 @@ export const podTable: ObjectTable = defineTable({
       ...['type', 'status', 'reason'].map((field) => `status.conditions.${field}`),
       ...['name', 'restartPolicy', 'restartPolicyRules'].map((field) => `spec.containers.${field}`),
       'status.containerStatuses.name',
+      ...['containerStatuses', 'initContainerStatuses'].map((list) => `status.${list}.${presentRunField}`),
     ],
     isNeeded: needsMore,
   },
@@ -95,7 +96,7 @@ function needsMore(pod: KubeMap): boolean {
   const containers = listAt(pod, 'status', 'containerStatuses');
   return (
     containers.length === 0 ||
-    containers.some((container) => isSet(valueAt(container, 'state', 'terminated'))) ||
+    containers.some((container) => isSet(valueAt(container, 'state', 'terminated')) || mayLoop(container)) ||
     listAt(pod, 'status', 'initContainerStatuses').length > 0 ||
     listAt(pod, 'spec', 'readinessGates').length > 0
   );
@@ -114,6 +115,8 @@ export interface PodHealth {
   readonly severity: 'critical' | 'warning';
   /** The pod is unhealthy from this wall time on, if it stays as it is. Undefined for never. */
   readonly fromMs: number | undefined;
+  /** Set for a ready pod in a crash loop. It is healthy after this wall time, if it stays as it is. */
+  readonly loopEndMs?: number | undefined;
 }
 
 export function judgePod(pod: KubeMap, { status, ready, containers } = summarizePod(pod)): PodHealth {
@@ -122,14 +125,27 @@ export function judgePod(pod: KubeMap, { status, ready, containers } = summarize
   }
   // A closed readiness gate or a lost node takes a pod out of its Services, although its containers are ready.
   const isReady = ready === containers && textAt(findCondition(pod, 'Ready'), 'status') !== 'False';
-  if (findEndPhase(pod) === 'Succeeded' || (status === 'Running' && isReady)) {
+  if (findEndPhase(pod) === 'Succeeded') {
     return healthy;
+  }
+  if (status === 'Running' && isReady) {
+    return judgeReadyPod(pod);
   }
   if (startingStatus.test(status)) {
     const createdMs = Date.parse(textAt(pod, 'metadata', 'creationTimestamp'));
     return { severity: 'warning', fromMs: createdMs + startGraceMs || 0 };
   }
   return { severity: waitingStatus.test(status) ? 'warning' : 'critical', fromMs: 0 };
+}
+
+function judgeReadyPod(pod: KubeMap): PodHealth {
+  let loopEndMs = 0;
+  for (const list of ['containerStatuses', 'initContainerStatuses']) {
+    for (const container of listAt(pod, 'status', list)) {
+      loopEndMs = Math.max(loopEndMs, findLoopEndMs(container) ?? 0);
+    }
+  }
+  return loopEndMs === 0 ? healthy : { severity: 'critical', fromMs: 0, loopEndMs };
 }
 
 /** Undefined unless the pod has ended. Its phase follows its containers only after the kubelet has stopped the sidecars. */
@@ -169,8 +185,14 @@ function hasEnded(pod: KubeMap, status: KubeTree): boolean {
 const healthy: PodHealth = { severity: 'warning', fromMs: undefined };
 
 /** Returns undefined while the pod is healthy. */
-export const ratePod = ({ severity, fromMs }: PodHealth, nowMs: number): PodHealth['severity'] | undefined =>
-  fromMs !== undefined && nowMs >= fromMs ? severity : undefined;
+export function ratePod(
+  { severity, fromMs, loopEndMs }: PodHealth,
+  nowMs: number,
+): PodHealth['severity'] | undefined {
+  const hasBegun = fromMs !== undefined && nowMs >= fromMs;
+  const isOver = loopEndMs !== undefined && nowMs > loopEndMs;
+  return hasBegun && !isOver ? severity : undefined;
+}
 
 function formatReadinessGates(pod: KubeMap): string {
   const gates = listAt(pod, 'spec', 'readinessGates');

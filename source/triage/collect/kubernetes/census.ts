@@ -49,9 +49,18 @@ const compareWorstFirst = (one: NotReadyPod, other: NotReadyPod): number =>
 /** A container that keeps crashing alternates between these states. */
 const crashStatus = /(?<=^|:)(?:Error|OOMKilled)$/u;
 
-function identifyGroup({ key, namespace, workload, status, restarts }: NotReadyPod): string {
-  const cause = restarts > 0 ? status.replace(crashStatus, 'CrashLoopBackOff') : status;
-  return workload === undefined ? key : `${namespace} ${workload.kind} ${workload.name} ${cause}`;
+function identifyCause({ status, restarts, loopEndMs }: NotReadyPod): string {
+  if (loopEndMs !== undefined) {
+    return 'CrashLoopBackOff';
+  }
+  return restarts > 0 ? status.replace(crashStatus, 'CrashLoopBackOff') : status;
+}
+
+function identifyGroup(pod: NotReadyPod): string {
+  const { key, namespace, workload } = pod;
+  return workload === undefined
+    ? key
+    : `${namespace} ${workload.kind} ${workload.name} ${identifyCause(pod)}`;
 }
 
 interface PodGroup {
@@ -84,7 +93,7 @@ export async function countPods(
       group.worst = compareWorstFirst(pod, group.worst) < 0 ? pod : group.worst;
       group.pods += 1;
       groups.set(id, group);
-    } else if (pod.fromMs !== undefined && pod.status !== 'Terminating') {
+    } else if (pod.fromMs !== undefined && pod.loopEndMs === undefined && pod.status !== 'Terminating') {
       starting += 1;
     }
   });

@@ -5,6 +5,7 @@ import { isBeingDeleted } from '../../../kubernetes/codec/deletion.js';
 import { mergeSelections, selectFields } from '../../../kubernetes/codec/field-selection.js';
 import { type KubeMap, listAt, textAt, valueAt } from '../../../kubernetes/codec/tree.js';
 import { findAwaitedScheduler } from '../../../kubernetes/objects/awaited-scheduler.js';
+import { mayLoop } from '../../../kubernetes/objects/crash-loop.js';
 import type { StoredObject } from '../../../kubernetes/objects/object-source.js';
 import {
   judgePod,
@@ -27,8 +28,8 @@ import { readPodWork, type WaitingObject } from './pending-work.js';
 import { type ObjectReader, rangeOf } from './read-objects.js';
 
 /**
- * A pod that is unhealthy, or will be if it stays as it is, or that has succeeded. No field depends on the current
- * time, so the value can be cached.
+ * A pod that is unhealthy, or will be if it stays as it is, or that has succeeded. It is ready only if it runs after a
+ * crash loop. No field depends on the current time, so the value can be cached.
  */
 export interface NotReadyPod extends UnhealthyPod, PodHealth {
   readonly phase: string;
@@ -48,13 +49,14 @@ const phaseOf = (pod: KubeMap): string => textAt(pod, 'status', 'phase');
 
 function readNotReadyPod(object: KubeMap, stored: StoredObject): readonly NotReadyPod[] {
   const [phase, summary] = [phaseOf(object), summarizePod(object)];
-  const { severity, fromMs } = judgePod(object, summary);
+  const { severity, fromMs, loopEndMs } = judgePod(object, summary);
   if (phase !== 'Succeeded' && fromMs === undefined) {
     return [];
   }
   const [{ status, restarts }, isDeleted] = [summary, isBeingDeleted(object)];
   const isPresent = !isDeleted && phase !== 'Succeeded';
   const stuck = isDeleted && status !== 'Terminating' ? ', terminating' : '';
+  const running = loopEndMs === undefined ? ', not ready' : ', crash loop';
   const { key } = stored;
   const pod = { key, namespace: safeText(stored.namespace), name: safeText(stored.name) };
   // The Jobs of a CronJob have its name, and the minute of their schedule.
@@ -65,10 +67,11 @@ function readNotReadyPod(object: KubeMap, stored: StoredObject): readonly NotRea
       key,
       namespace: pod.namespace,
       name: pod.name,
-      status: `${safeText(status)}${status === 'Running' ? ', not ready' : stuck}`,
+      status: `${safeText(status)}${status === 'Running' ? running : stuck}`,
       severity,
       restarts,
       fromMs,
+      loopEndMs,
       phase,
       isDeleted,
       createdMs: timeAt(object, 'metadata', 'creationTimestamp'),
@@ -101,7 +104,9 @@ const causeFields = [
 const mayBeUnhealthy = (pod: KubeMap): boolean =>
   phaseOf(pod) !== 'Running' ||
   isBeingDeleted(pod) ||
-  listAt(pod, 'status', 'containerStatuses').some((each) => valueAt(each, 'ready') !== true) ||
+  listAt(pod, 'status', 'containerStatuses').some(
+    (each) => valueAt(each, 'ready') !== true || mayLoop(each),
+  ) ||
   listAt(pod, 'status', 'conditions').some((each) => textAt(each, 'status') === 'False');
 
 const podSelection = mergeSelections(podTable.narrowSelection, {
@@ -151,7 +156,12 @@ export async function tallyPods(
   const blocked: BlockedPod[] = [];
   const schedulers = new Set<string>();
   let notReady = sumOf(short, ({ desired, existing }) => desired - existing);
+  let ready = pods.read - (pods.undecoded ?? 0) - pods.items.length;
   await visitInTurns(pods.items, (pod) => {
+    if (pod.loopEndMs !== undefined) {
+      ready += 1;
+      return;
+    }
     notReady += Number(pod.phase !== 'Succeeded' && !pod.isDeleted && !isSuperseded(pod));
     if (pod.awaitedScheduler !== undefined) {
       schedulers.add(pod.awaitedScheduler);
@@ -160,7 +170,6 @@ export async function tallyPods(
       blocked.push(pod.blocked);
     }
   });
-  const ready = pods.read - (pods.undecoded ?? 0) - pods.items.length;
   return {
     ...pods,
     items: await groupBlockedPods(blocked, nowMs),

@@ -15,7 +15,8 @@ import { hasPodTrouble } from '../../../../source/kubernetes/tail/change-cause.j
 import type { TailFollower } from '../../../../source/kubernetes/tail/follow.js';
 import { TailSelection, type TailTarget } from '../../../../source/kubernetes/tail/selection.js';
 import { TailPicture } from '../../../../source/kubernetes/tail/tail-picture.js';
-import { readAllPods } from '../../../../source/triage/collect/kubernetes/not-ready-pods.js';
+import { countPods } from '../../../../source/triage/collect/kubernetes/census.js';
+import { readAllPods, tallyPods } from '../../../../source/triage/collect/kubernetes/not-ready-pods.js';
 import type { ObjectReader, ReadRange } from '../../../../source/triage/collect/kubernetes/read-objects.js';
 import { checkRow } from '../../../support/kubernetes/check-row.js';
 import type { PlainObject } from '../../../support/kubernetes/encode-object.js';
@@ -462,6 +463,61 @@ describe('a pod between two restarts', () => {
       await draw([pod(0, {}, restarted)]),
       /✖.*Running +9 .* 5m11s ago +exit 143 \(SIGTERM\), crash loop/su,
     );
+  });
+
+  test('is unhealthy in the tail, the table and the census until it has outlasted its previous run', async () => {
+    const kind = builtInKinds.find((each) => each.kind === 'Pod') ?? assert.fail();
+    const lost = { reason: 'Unknown', exitCode: 255 };
+    const cases = [
+      { restartCount: 2, ran: 5, runs: 119, loops: true },
+      { restartCount: 2, ran: 5, runs: 121, loops: false },
+      { restartCount: 9, ran: 200, runs: 399, loops: true },
+      { restartCount: 9, ran: 200, runs: 401, loops: false },
+      { restartCount: 9, ran: 590, runs: 599, loops: true },
+      { restartCount: 9, ran: 590, runs: 601, loops: false },
+      { restartCount: 9, ran: 600, runs: 10, loops: false },
+      { restartCount: 1, ran: 5, runs: 10, loops: false },
+      { restartCount: 9, ran: 5, runs: 10, loops: false, end: lost },
+    ];
+    for (const { restartCount, ran, runs, loops, end } of cases) {
+      const times = { startedAt: stamp(ago(runs + 20 + ran)), finishedAt: stamp(ago(runs + 20)) };
+      const calm = { ready: true, started: true, state: { running: { startedAt: stamp(ago(runs)) } } };
+      const crashed = {
+        ...calm,
+        restartCount,
+        lastState: { terminated: { ...terminated, ...times, ...end } },
+      };
+      for (const [app, sidecars] of [
+        [crashed, []],
+        [calm, [{ name: 'proxy', ...crashed }]],
+      ] as const) {
+        const name = JSON.stringify({ restartCount, ran, runs, sidecars: sidecars.length });
+        const stored = pod(
+          ago(86_400),
+          { initContainers: sidecars.map(() => ({ name: 'proxy', restartPolicy: 'Always' })) },
+          { ...restarted, containerStatuses: [{ name: 'app', ...app }], initContainerStatuses: sidecars },
+        );
+        const decode = (selection?: FieldSelection) => {
+          const object = describeValue(stored.value, selection);
+          return object.kind === 'object' ? object.tree : assert.fail(name);
+        };
+        assert.equal((await draw([stored])).includes('crash loop'), loops, name);
+        assert.equal(podTable.isHealthy(decode(podTable.selection), nowMs), !loops, name);
+        checkRow(kind, stored.value, name);
+
+        const place = { key: stored.key, namespace: 'shop', name: 'web', revision: 1, value: stored.value };
+        const read = async (
+          { selection }: ReadRange,
+          convert: (pod: KubeMap, stored: StoredObject) => readonly unknown[],
+        ) => ({ read: 1, total: 1, items: convert(decode(selection), place) });
+        const pods = await readAllPods({ read } as unknown as ObjectReader, 1);
+        const { worst, starting } = await countPods(pods, nowMs);
+        const listed = worst.map(({ status, severity }) => `${severity} ${status}`);
+        assert.deepEqual([listed, starting], [loops ? ['critical Running, crash loop'] : [], 0], name);
+        const { wanted, notReady } = await tallyPods(pods, [], nowMs);
+        assert.deepEqual({ wanted, notReady }, { wanted: 1, notReady: 0 }, name);
+      }
+    }
   });
 
   test('was not killed by its probe if the kubelet has invented the exit code', async () => {
