@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { text } from '../../etcd/connect.js';
 import { isGoneRow, readBox, readHeader, readTree } from './frame.js';
 import { covers, type FreshRead } from './store.js';
-import { shortenKey } from './watch-log.js';
+import { isInQueue, queuePattern, shortenKey } from './watch-log.js';
 
 /** Returns how the frame differs from a fresh read, or undefined. */
 type FindFault = (frame: string, read: FreshRead) => string | undefined;
@@ -90,7 +90,7 @@ const findValueFault: FindFault = (frame, read) => {
 /** Judges the rows above the newest gap. */
 const findChangesFault: FindFault = (frame, { changes, entries }) => {
   const listed = readBox(frame, 'Changes').rows;
-  const changeRows = listed.filter((row) => !/^❯?\s*\S+ [▲•] /u.test(row));
+  const changeRows = listed.filter((row) => !/^❯?\s*\S+ [▲•] /u.test(row) && !queuePattern.test(row));
   if (changeRows.length === 0 && listed.some((row) => row[0] === '❯')) {
     // The cursor is on the page with the events that had no room.
     return undefined;
@@ -98,10 +98,16 @@ const findChangesFault: FindFault = (frame, { changes, entries }) => {
   // The selected change stays in the last row, however old it is.
   const rows = changeRows.filter((row, at, all) => at === 0 || at < all.length - 1 || row[0] !== '❯');
   const gap = rows.find((row) => row.includes('┄┄'));
-  const shown = rows.slice(0, gap === undefined ? undefined : rows.indexOf(gap)).map((row) => {
-    const [, sign, name = row] = /([+~−]) (?:[a-z]+ +)?(\S+)/u.exec(row) ?? [];
-    return { name, isDeleted: sign === '−', value: row.match(/value-\d+\./gu)?.at(-1) };
-  });
+  // In the directory of a queue, only the present values are sure to keep their rows.
+  const keepsRow = ({ name, value }: { name: string; value: string | undefined }) =>
+    !isInQueue(listed, name) || entries.some((entry) => entry.key === name && text(entry.value) === value);
+  const shown = rows
+    .slice(0, gap === undefined ? undefined : rows.indexOf(gap))
+    .map((row) => {
+      const [, sign, name = row] = /([+~−]) (?:[a-z]+ +)?(\S+)/u.exec(row) ?? [];
+      return { name, isDeleted: sign === '−', value: row.match(/value-\d+\./gu)?.at(-1) };
+    })
+    .filter(keepsRow);
   const gapEnd = gap === undefined ? 0 : readNumber(/(?:to|now) (\d+)/u, gap);
   const expected = changes
     .filter(({ revision }) => revision > gapEnd)
@@ -109,7 +115,8 @@ const findChangesFault: FindFault = (frame, { changes, entries }) => {
       name: shortenKey(key),
       isDeleted: value === undefined,
       value: value && /value-\d+\./u.exec(text(value))?.[0],
-    }));
+    }))
+    .filter(keepsRow);
   // Leases and the operator also delete keys below /app/, so only a fresh read can judge these deletions.
   const list = (some: typeof shown) =>
     some.flatMap(({ name, isDeleted, value = 'put' }) =>

@@ -17,6 +17,14 @@ export const shortenKey = (key: string): string => key.replace(/^\/registry\/\w+
 export const showsWrite = (row: string, { key, revision }: Write): boolean =>
   row.includes(`${shortenKey(key)} `) && row.endsWith(` ${revision}`);
 
+/** The workload can create and delete keys of one directory three times by chance. Such keys then share this row. */
+export const queuePattern = / × (\S+\/) +\d+ keys created and deleted/u;
+
+export function isInQueue(rows: readonly string[], key: string): boolean {
+  const directory = key.slice(0, key.lastIndexOf('/') + 1);
+  return rows.some((row) => queuePattern.exec(row)?.[1] === directory);
+}
+
 /** Judges the rows that the Watch log has gained during one round. */
 export function assertTrueLog(rows: readonly string[], writes: readonly Write[], outage: Outage): void {
   const log = rows.join('\n');
@@ -75,7 +83,11 @@ export function findPastFault(
     return 'the late log lacks the newest write';
   }
   const oldest = findOldestShown(lateRows);
-  const shown = writes.filter(({ key, revision }) => !key.includes(hiddenWord) && revision >= oldest);
+  const isFolded = (write: Write) =>
+    isInQueue(lateRows, write.key) && !lateRows.some((row) => showsWrite(row, write));
+  const shown = writes.filter(
+    (write) => !write.key.includes(hiddenWord) && write.revision >= oldest && !isFolded(write),
+  );
   // Before a break, the same revisions were other changes.
   const earlyRows = rows.slice(
     rows.findLastIndex((row) => breakNotice.test(row) || doubtNotice.test(row)) + 1,

@@ -9,11 +9,12 @@ export const markKey = '/mark';
 const apps = ['api', 'cart', 'web'];
 const image = 'acme.io/app:1';
 
-/** The other clients of the cluster. Its choices depend only on the seed, and no plain value occurs twice. */
+/** The other clients of the cluster. Its choices depend only on the seed, and no value occurs twice. */
 export class Workload {
   readonly #store: Store;
   readonly #random: SeededRandom;
   #values = 0;
+  #apps = 0;
 
   constructor(store: Store, random: SeededRandom) {
     this.#store = store;
@@ -27,7 +28,7 @@ export class Workload {
       value: encodeObject('v1', 'Namespace', { metadata: { name } }),
     }));
     await this.#store.put([...namespaces, ...apps.map((app) => replicaSet(app, '7d9f', image, 1, 0))]);
-    await this.#store.put(apps.flatMap((app) => createApp(app, 'aaaa', true)));
+    await this.#store.put(apps.flatMap((app) => this.#createApp(app, 'aaaa', true)));
     await this.write(...plainKeys, markKey);
     await this.#writeBulk(30);
   }
@@ -62,7 +63,7 @@ export class Workload {
       ['aaaa', 'bbbb'],
       ['bbbb', 'aaaa'],
     ]);
-    await this.#store.put(createApp(app, next, isReady));
+    await this.#store.put(this.#createApp(app, next, isReady));
     await this.#store.delete(`/registry/pods/shop/${app}-7d9f-${old}`);
   }
 
@@ -70,14 +71,17 @@ export class Workload {
     this.#values += 1;
     return { key, value: bytes(`value-${this.#values}.`) };
   }
-}
 
-/** A Deployment with one pod. */
-function createApp(app: string, suffix: string, isReady: boolean): readonly Entry[] {
-  const ready = Number(isReady);
-  const status = { replicas: 1, updatedReplicas: 1, readyReplicas: ready, availableReplicas: ready };
-  return [
-    { ...deployment(app, image, 1, {}, status), isReady },
-    { ...replica(`${app}-7d9f-${suffix}`, 0, isReady ? readyStatus(0) : crashingStatus(0)), isReady },
-  ];
+  /** A Deployment with one pod. An API server never writes an unchanged object, which the lists would fold as a renewal. */
+  #createApp(app: string, suffix: string, isReady: boolean): readonly Entry[] {
+    this.#apps += 1;
+    const metadata = { annotations: { write: String(this.#apps) } };
+    const ready = Number(isReady);
+    const status = { replicas: 1, updatedReplicas: 1, readyReplicas: ready, availableReplicas: ready };
+    const podStatus = isReady ? readyStatus(0) : crashingStatus(0);
+    return [
+      { ...deployment(app, image, 1, metadata, status), isReady },
+      { ...replica(`${app}-7d9f-${suffix}`, 0, podStatus, metadata), isReady },
+    ];
+  }
 }
