@@ -1,7 +1,9 @@
+import { stat } from 'node:fs/promises';
 import { posix } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { filterAsync } from '../../base/collections.js';
 import { tryRead } from '../failed-reads.js';
-import { type HostFiles, listNames, readText } from '../host-files.js';
+import { fileBytesMax, type HostFiles, listNames, readText } from '../host-files.js';
 import { findTomlPath } from '../runtime-files.js';
 import { parseComposeLabels } from './compose.js';
 import type { Container, NetworkAttachment, PublishedPort } from './container.js';
@@ -26,7 +28,7 @@ export async function* listPodmanContainers(host: HostFiles): AsyncIterable<Cont
   for (const store of await listNames(host, root, /-containers$/u)) {
     for (const id of await listNames(host, `${root}/${store}`, /^[\da-f]{64}$/u)) {
       const directory = `${store}/${id}/userdata`;
-      const spec = await readJson(host, `${root}/${directory}/config.json`);
+      const spec = await readSpec(host, `${root}/${directory}`);
       if (textAt(spec, 'annotations', 'io.container.manager') !== 'libpod') {
         continue;
       }
@@ -64,6 +66,28 @@ export async function* listPodmanContainers(host: HostFiles): AsyncIterable<Cont
       };
     }
   }
+}
+
+const rewriteMs = 3_000;
+const pollMs = 20;
+
+/**
+ * At each start, Podman removes the OCI spec and then writes it again (`saveSpec` in libpod). A container in a restart
+ * loop must not vanish meanwhile, so this waits for the spec while its directory has just changed.
+ */
+async function readSpec(host: HostFiles, directory: string): Promise<unknown> {
+  const path = `${directory}/config.json`;
+  let spec = await readJson(host, path);
+  for (let waitedMs = 0; spec === undefined && waitedMs < rewriteMs; waitedMs += pollMs) {
+    await pause(pollMs);
+    const status = await tryRead(directory, async () => stat(await host.actualPath(directory)));
+    // `host.read` would return its remembered result.
+    spec = parseJson(String((await tryRead(path, () => host.readEnd(path, fileBytesMax))) ?? ''));
+    if (status === undefined || Date.now() - status.mtimeMs > rewriteMs) {
+      break;
+    }
+  }
+  return spec;
 }
 
 /** Source: libpod/define/containerstate.go */

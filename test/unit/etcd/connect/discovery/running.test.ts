@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict';
+import { rmSync, writeFileSync } from 'node:fs';
 import { chmod, symlink } from 'node:fs/promises';
 import { DatabaseSync } from 'node:sqlite';
 import { after, test } from 'node:test';
 import { locateMember } from '../../../../../source/actions/rescue/situation.js';
 import { requireMountedVolumes } from '../../../../../source/actions/rescue/volume-checks.js';
+import { collectAll } from '../../../../../source/base/collections.js';
 import { listInstances } from '../../../../../source/etcd/connect/discovery/running/list-instances.js';
 import { listStopCommands } from '../../../../../source/etcd/distributions/printed-steps.js';
 import { supervisorOf } from '../../../../../source/etcd/distributions/registry.js';
 import { findAbsentMounts } from '../../../../../source/host/absent-mounts.js';
 import { readPorts } from '../../../../../source/host/containers/containerd.js';
+import { listPodmanContainers } from '../../../../../source/host/containers/podman.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { formatForRoot } from '../../../../../source/messages/command-text.js';
 import { renderPlain } from '../../../../../source/messages/render.js';
@@ -179,6 +182,30 @@ test("Podman's SQLite database has the name and a range of ports", async (t) => 
     [['http://10.0.0.1:5001'], '/srv/data'],
   );
   assert.equal(renderPlain(supervisorOf(ownMember).commands.log), 'podman logs store');
+});
+
+test('a container is found while Podman rewrites its spec', async (t) => {
+  const path = `/var/lib/containers/storage/overlay-containers/${'a'.repeat(64)}/userdata/config.json`;
+  const spec = JSON.stringify({
+    process: { args: ['etcd', ...plain(2379)] },
+    annotations: { 'io.container.manager': 'libpod' },
+  });
+  for (const state of ['removed', 'empty']) {
+    const host = await tree(t, { [path]: '' });
+    if (state === 'removed') {
+      rmSync(host.root + path);
+    }
+    const files = machineHostFiles(host.root);
+    // Podman finishes just after the first read.
+    const read = (file: string) =>
+      files.read(file).finally(() => file === path && writeFileSync(host.root + path, spec));
+    const containers = await collectAll(listPodmanContainers({ ...files, read }));
+    assert.deepEqual(
+      containers.map(({ command }) => command[0]),
+      ['etcd'],
+      state,
+    );
+  }
 });
 
 test('a record with any field of a wrong type does not hide the other containers', async (t) => {
