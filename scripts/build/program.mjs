@@ -44,6 +44,8 @@ const settings = {
     'node-gyp-build-optional-packages': './scripts/build/load-lmdb.mjs',
     // Its entry for Node adds a native module for values that are stored as msgpack. There are none here.
     msgpackr: './node_modules/msgpackr/index.js',
+    // Its entry for Node is CommonJS, from which esbuild cannot drop the encoder and the stream decoders.
+    '@msgpack/msgpack': './node_modules/@msgpack/msgpack/dist.esm/index.mjs',
   },
   define: {
     'process.env.NODE_ENV': '"production"',
