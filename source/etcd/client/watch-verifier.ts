@@ -30,6 +30,8 @@ interface Silence {
   countedRevision: number;
   /** The first key of the next page to check. */
   cursor: Uint8Array;
+  /** The revision at which the first page was last checked. A later change can lie before the cursor. */
+  firstPageRevision: number;
   isProgressRequested: boolean;
   /** A change that was not delivered: when it was found, and how long the member may need to send it. */
   change?: { readonly foundMs: number; readonly timeoutMs: number };
@@ -150,6 +152,7 @@ export class WatchVerifier {
       nextRevision,
       countedRevision,
       cursor: range.key,
+      firstPageRevision: countedRevision,
       isProgressRequested: false,
     });
     return false;
@@ -166,6 +169,7 @@ export class WatchVerifier {
     if (silence.countedRevision < 0) {
       // The server has not confirmed the watch, so its start is not known.
       silence.countedRevision = revision;
+      silence.firstPageRevision = revision;
     } else if (!silence.isProgressRequested && this.#parts.requestProgress()) {
       silence.isProgressRequested = true;
     } else {
@@ -183,7 +187,8 @@ export class WatchVerifier {
   /** Returns how many keys have changed at least. */
   async #countChanged({ range }: WatchCourse, silence: Silence, revision: number): Promise<number> {
     const { countedRevision, cursor } = silence;
-    if (revision === countedRevision && cursor === range.key) {
+    const isFirstPage = cursor === range.key;
+    if (isFirstPage && revision === silence.firstPageRevision) {
       return 0;
     }
     const isAllKeys = fromBytes(range.key) === '\0' && fromBytes(range.rangeEnd) === '\0';
@@ -201,6 +206,9 @@ export class WatchVerifier {
     const last = more ? kvs.at(-1) : undefined;
     silence.cursor = last === undefined ? range.key : toBytes(keyAfter(fromBytes(last.key)));
     silence.countedRevision = revision;
+    if (isFirstPage) {
+      silence.firstPageRevision = revision;
+    }
     return kvs.filter(({ modRevision }) => modRevision >= (silence.nextRevision || countedRevision + 1))
       .length;
   }

@@ -103,6 +103,16 @@ test('a silent watch is reported if and only if one of its keys has changed', as
   }
 });
 
+test('a change in a page that was just checked is reported, although nothing else is written', async () => {
+  const { seen, change, check, waitForStall } = setUp(1_200);
+  change('a');
+  // The first check begins the silence, and the second reads the first page.
+  await check(2);
+  assert.equal(seen.ranges, 3);
+  change('b/0');
+  await waitForStall();
+});
+
 test('no range is read on an idle cluster, or from a server that confirms its progress', async () => {
   const idle = setUp(10);
   await idle.check(10);
