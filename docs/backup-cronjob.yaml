@@ -29,7 +29,7 @@ spec:
           automountServiceAccountToken: false
           containers:
             - name: backup
-              image: registry.example.com/etcdscope:0.6.0
+              image: registry.example.com/etcdscope:0.7.0
               args: [snapshot, save, --dir, /host/var/backups/etcd, --keep, 7d]
               env:
                 - { name: ETCDSCOPE_ROOT, value: /host }

@@ -19,7 +19,7 @@ import type { Check } from './release.js';
 const dropInTables: Readonly<Record<string, CommandTable>> = { ctl: etcdctlTable, utl: etcdutlTable };
 
 /** The flags that an action no longer takes. Each has an upgrade step in the changelog. */
-const withdrawn: readonly string[] = ['kube serve --namespace'];
+const withdrawn: readonly string[] = [];
 
 export const checkHelp: Check = async (release, file) => {
   const pages = parseHelpPages(release.read(file));
