@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-declare -A releases=([3.5]=v3.5.21 [3.6]=v3.6.16 [3.7]=v3.7.4)
+declare -A releases=([3.5]=v3.5.37 [3.6]=v3.6.18 [3.7]=v3.7.5)
 
 # These releases are published with Go 1.26 or older. Go 1.27 has another JSON decoder, whose errors differ.
 export GOEXPERIMENT=nojsonv2
