@@ -6,6 +6,7 @@ export const flagNames = [
   'accept-loss',
   'all',
   'all-history',
+  'all-keys',
   'all-namespaces',
   'allow-blocked-members',
   'allow-intact-data',
