@@ -3,18 +3,18 @@ import type { AuthApi } from './api.js';
 import { attemptUnaryCall } from './attempt.js';
 import { type CallPolicy, quorumReadPolicy, writePolicy } from './call-policy.js';
 import type { Caller } from './caller.js';
-import { protectOldMembers } from './older-members.js';
+import { protectOldMembers, type ReadMetrics } from './older-members.js';
 
 const crash =
   "crash on it: finish the upgrade first. etcdscope's own auth status is safe in its default format";
 /** etcd 3.5 proposes only the hash of a password, in a field that 3.4 ignores. */
 const emptyPassword = 'store an empty password: finish the upgrade first, or send it to a member of 3.4';
 
-export function authApi(caller: Caller): AuthApi {
+export function authApi(caller: Caller, readMetrics: ReadMetrics): AuthApi {
   return {
     status: (options = {}) =>
       caller.call(quorumReadPolicy('auth status'), options, async (attempt) => {
-        await protectOldMembers(attempt, 'auth status', crash);
+        await protectOldMembers(attempt, readMetrics, 'auth status', crash);
         return attemptUnaryCall(AuthService.authStatus, {}, attempt);
       }),
     enable: (options) => caller.callUnary(AuthService.authEnable, {}, writePolicy('auth enable'), options),
@@ -22,19 +22,19 @@ export function authApi(caller: Caller): AuthApi {
     isOff: (options) => caller.isAuthOff(options),
     findLogin: async () => caller.findLogin(),
     limits: () => caller.readLimits(),
-    ...userApi(caller),
+    ...userApi(caller, readMetrics),
     ...roleApi(caller),
   };
 }
 
 const withUser = (policy: CallPolicy): CallPolicy => ({ ...policy, namesUser: true });
 
-function userApi(caller: Caller) {
+function userApi(caller: Caller, readMetrics: ReadMetrics) {
   return {
     userAdd: (request, options = {}) =>
       caller.call(writePolicy('user add'), options, async (attempt) => {
         if (request.options?.noPassword !== true) {
-          await protectOldMembers(attempt, 'user add', emptyPassword);
+          await protectOldMembers(attempt, readMetrics, 'user add', emptyPassword);
         }
         return attemptUnaryCall(AuthService.userAdd, request, attempt);
       }),
@@ -45,7 +45,7 @@ function userApi(caller: Caller) {
       caller.callUnary(AuthService.userDelete, { name }, withUser(writePolicy('user delete')), options),
     userChangePassword: (request, options = {}) =>
       caller.call(withUser(writePolicy('user passwd')), options, async (attempt) => {
-        await protectOldMembers(attempt, 'user passwd', emptyPassword);
+        await protectOldMembers(attempt, readMetrics, 'user passwd', emptyPassword);
         return attemptUnaryCall(AuthService.userChangePassword, request, attempt);
       }),
     userGrantRole: (user, role, options) =>

@@ -190,7 +190,9 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
     lease: leaseApi(caller),
     cluster: clusterApi(caller, pool.cluster, reads),
     maintenance: maintenanceApi(caller, reads, (snapshotOptions) => streamSnapshot(caller, snapshotOptions)),
-    auth: authApi(caller),
+    auth: authApi(caller, ({ endpoint, signal }) =>
+      dialer.metricsPage(endpoint, commandTimeoutMs, { signal }),
+    ),
     watch: (watchOptions, listener) =>
       (watchOptions.isReplay === true ? replays : watches).watch(watchOptions, listener),
     servedCertificate: (endpoint, signal) => dialer.servedCertificate(endpoint, signal),

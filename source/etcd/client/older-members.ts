@@ -11,6 +11,7 @@ import {
   type DowngradeResponse,
   MaintenanceService,
 } from '../../../proto/generated/etcdserverpb.js';
+import { readMetricsPage } from '../metrics/reading.js';
 import { type Attempt, attemptUnaryCall } from './attempt.js';
 import { isServiceError } from './call-failure.js';
 import { EtcdError } from './errors.js';
@@ -18,39 +19,63 @@ import { EtcdError } from './errors.js';
 const validateDowngrade = (version: string, attempt: Attempt) =>
   attemptUnaryCall(MaintenanceService.downgrade, { action: Action.VALIDATE, version }, attempt);
 
+/** Reads a member's metrics page, which needs no login. */
+export type ReadMetrics = (attempt: Attempt) => Promise<string>;
+
 /**
  * True if the member runs 3.5 or later, and the cluster version is 3.4. No RPC returns that version, but etcd validates
- * a downgrade only to the version below it. The validation is a read, and etcd 3.5 needs no login for it.
+ * a downgrade only to the version below it. The validation is a read. Since 3.5.28 it needs the role root, so the
+ * metrics decide for other users.
+ * @throws the error of the validation, if the version stays unknown
  */
-async function isAheadOfOldMembers(attempt: Attempt): Promise<boolean> {
+async function isAheadOfOldMembers(attempt: Attempt, readMetrics: ReadMetrics): Promise<boolean> {
   try {
     await validateDowngrade('3.3', attempt);
     return true;
   } catch (error) {
-    if (hasNoVerdict(error)) {
+    if (!isServiceError(error)) {
       throw error;
     }
-    return false;
+    // A member of 3.4 has no such RPC.
+    const verdict = error.code === status.UNIMPLEMENTED ? false : verdictsOfValidation.get(error.details);
+    if (verdict !== undefined) {
+      return verdict;
+    }
+    const page = refusalsOfCaller.has(error.details) ? await readMetrics(attempt).catch(() => '') : '';
+    const version = readMetricsPage(page, 0)?.clusterVersion;
+    if (version === undefined) {
+      throw error;
+    }
+    return version === '3.4';
   }
 }
 
-function hasNoVerdict(error: unknown): boolean {
-  if (!isServiceError(error)) {
-    return true;
-  }
+/** Whether an error of the validation proves the cluster version 3.4 (etcd: api/v3rpc/rpctypes/error.go). */
+const verdictsOfValidation: ReadonlyMap<string, boolean> = new Map([
+  ['etcdserver: invalid downgrade target version', false],
   // A new cluster has no version yet.
-  if (error.details.includes('cluster version')) {
-    return false;
-  }
-  return [status.UNAVAILABLE, status.DEADLINE_EXCEEDED, status.CANCELLED].includes(error.code);
-}
+  ['etcdserver: cluster version not found during downgrade', false],
+  // etcd checks the target first.
+  ['etcdserver: cluster has a downgrade job in progress', true],
+]);
+
+const refusalsOfCaller: ReadonlySet<string> = new Set([
+  'etcdserver: permission denied',
+  'etcdserver: user name is empty',
+  'etcdserver: user name not found',
+]);
 
 /**
  * @param harm completes "members of etcd 3.4 would"
  * @throws EtcdError `failed-precondition`
  */
-export async function protectOldMembers(attempt: Attempt, verb: string, harm: string): Promise<void> {
-  if (await isAheadOfOldMembers(attempt)) {
+export async function protectOldMembers(
+  attempt: Attempt,
+  readMetrics: ReadMetrics,
+  verb: string,
+  harm: string,
+): Promise<void> {
+  if (await isAheadOfOldMembers(attempt, readMetrics)) {
     const { endpoint } = attempt;
     const message = `${verb} was not sent to ${endpoint}, because the cluster version is still 3.4, and members of etcd 3.4 would ${harm}.`;
     throw new EtcdError('failed-precondition', message, 'older members', endpoint);
