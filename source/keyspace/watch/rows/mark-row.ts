@@ -39,13 +39,14 @@ function startedTexts({
 
 export function summarizeReset(found: Discontinuity): string {
   const { kind, seenRevision, revision } = found;
-  const range = `from ${formatNumber(seenRevision)} to ${formatNumber(revision)}`;
+  const [before, now] = [formatNumber(seenRevision), formatNumber(revision)];
   if (kind === 'unknown') {
+    // The watch resumes where it was, so these revisions are no gap: their changes follow the mark.
     return found.reason === 'permissions'
       ? 'new permissions, changes may be missing'
-      : `history not verified ${range}`;
+      : `history not verified: rev was ${before}, now ${now}`;
   }
-  return `${revision < seenRevision ? 'revision went back' : 'history replaced, rev'} ${range}`;
+  return `${revision < seenRevision ? 'revision went back' : 'history replaced, rev'} from ${before} to ${now}`;
 }
 
 function markText(mark: LoggedMark): MarkText {

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { text } from '../../etcd/connect.js';
 import { isGoneRow, readBox, readHeader, readTree } from './frame.js';
 import { covers, type FreshRead } from './store.js';
-import { isInQueue, queuePattern, shortenKey } from './watch-log.js';
+import { doubtNotice, isInQueue, queuePattern, shortenKey } from './watch-log.js';
 
 /** Returns how the frame differs from a fresh read, or undefined. */
 type FindFault = (frame: string, read: FreshRead) => string | undefined;
@@ -87,6 +87,10 @@ const findValueFault: FindFault = (frame, read) => {
   return compare(`the value of ${path}`, shown, entry && text(entry.value));
 };
 
+/** After a doubt, the watch resumes at the revision that it had seen. After a break or a hole, it skips revisions. */
+const readGapEnd = (gap: string): number =>
+  readNumber(doubtNotice.test(gap) ? /(?:was|from revision) (\d+)/u : /(?:to|now) (\d+)/u, gap);
+
 /** Judges the rows above the newest gap. */
 const findChangesFault: FindFault = (frame, { changes, entries }) => {
   const listed = readBox(frame, 'Changes').rows;
@@ -108,7 +112,7 @@ const findChangesFault: FindFault = (frame, { changes, entries }) => {
       return { name, isDeleted: sign === '−', value: row.match(/value-\d+\./gu)?.at(-1) };
     })
     .filter(keepsRow);
-  const gapEnd = gap === undefined ? 0 : readNumber(/(?:to|now) (\d+)/u, gap);
+  const gapEnd = gap === undefined ? 0 : readGapEnd(gap);
   const expected = changes
     .filter(({ revision }) => revision > gapEnd)
     .map(({ key, value }) => ({

@@ -61,7 +61,7 @@ describe('a history that does not continue', () => {
       assert.match(screen.frame, / RW .*job-back/su);
       assert.match(screen.frame, /❯job-lost +○ no longer listed.*1 match/su);
       await screen.press('3');
-      assert.match(screen.frame, /history not verified from 90 to 99/u);
+      assert.match(screen.frame, /history not verified: rev was 90, now 99/u);
       assert.doesNotMatch(screen.frame, /nothing lost|went back/u);
     }));
 
