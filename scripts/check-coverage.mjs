@@ -1,6 +1,6 @@
 /**
- * The checks of plans, their confirmation and the revision of a restore protect the operator's data, so each of their
- * lines, branches and functions needs a fast test.
+ * The checks of plans, their confirmation and undo, the choice of the data to keep and the revision of a restore protect
+ * the operator's data, so each of their lines, branches and functions needs a fast test.
  * This script runs only their own tests: a test of something else may reach a check without asserting its result.
  */
 import { spawnSync } from 'node:child_process';
@@ -14,6 +14,9 @@ import { root } from './tests/files.ts';
 /** Each pattern names files below source/, and their tests below test/unit/. */
 const covered = [
   'actions/plans/effects/**/*',
+  'actions/plans/settle-undo',
+  'actions/repair/undo',
+  'etcd/identity/choose-side',
   'etcd/snapshots/revision-bump',
   'commands/change/confirmation',
 ];

@@ -33,8 +33,9 @@ export function predictProgress({ remedy: { steps }, kept }: Journal): Progress 
     for (const path of changes) {
       files.add(path);
     }
-    if (command.words[0] === 'mv') {
-      files.delete(command.words.at(-2) ?? '');
+    const moved = command.words[0] === 'mv' ? command.words.at(-2) : undefined;
+    if (moved !== undefined) {
+      files.delete(moved);
     }
   }
   return { begunSteps: steps.length, isDataReplaced: steps.some(replacesData), files };
@@ -103,7 +104,7 @@ export const isRestart = (step: RemedyStep): boolean =>
   (step.etcd === 'starts' && step.changes === undefined) ||
   (!stopsEtcd(step) &&
     !actsOnOtherMember(step) &&
-    ['pkill', 'systemctl'].includes(step.command.words[0] ?? ''));
+    ['pkill', 'systemctl'].some((program) => program === step.command.words[0]));
 
 const listRestarts = (steps: readonly RemedyStep[]): readonly TypedCommand[] =>
   steps.filter(isRestart).map(toCommand);

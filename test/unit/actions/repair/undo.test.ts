@@ -155,3 +155,61 @@ test('a member that the cluster has replaced gets no commands that would start i
   assert.deepEqual(undo?.commands, []);
   assert.match(undo?.text ?? '', /\/var\/lib\/etcd\/before-rejoin-1/u);
 });
+
+const restart: RemedyStep = { text: 'Wake', command: hostCommand('systemctl', 'restart', 'kubelet') };
+const edit: RemedyStep = { text: 'Edit', command: hostCommand('sed', '-i', '', '/a'), changes: ['/a'] };
+
+/** Returns the undo of a repair that has run all its steps, with each command as one line. */
+function undoAll(steps: readonly RemedyStep[], change: Partial<Journal> = {}) {
+  const journal: Journal = {
+    remedy: { title: 'Repair', steps },
+    finding: undefined,
+    choices: noChoices,
+    directory: '/copies',
+    kept: ['/a'],
+    step: steps.length,
+    hasFailed: false,
+    updatedAtMs: 5,
+    ...change,
+  };
+  const undo = findUndo(journal, predictProgress(journal));
+  return undo && { text: undo.text, lines: undo.commands.map(({ words }) => words.join(' ')) };
+}
+
+test('an undo restarts a program only if the program has loaded an edited file', () => {
+  const endPod: RemedyStep = { ...restart, command: hostCommand('crictl'), effects: [{ kind: 'ends-pod' }] };
+  const start: RemedyStep = { ...restart, command: hostCommand('docker'), etcd: 'starts' };
+  assert.equal(undoAll([restart]), undefined);
+  assert.equal(undoAll([edit])?.lines.length, 1);
+  for (const step of [restart, endPod, start]) {
+    assert.deepEqual(undoAll([edit, step])?.lines.slice(1), [step.command.words.join(' ')]);
+  }
+});
+
+test('an undo says that the member list stays changed, and warns of a second cluster after a join', () => {
+  const remove: RemedyStep = { text: 'Remove', command: onExamined('member', 'remove', 'm2') };
+  assert.doesNotMatch(undoAll([edit])?.text ?? '', /member list|second cluster/u);
+  assert.match(undoAll([edit, remove])?.text ?? '', /member list stays changed/u);
+  const choices = { ...noChoices, joinUrl: 'https://10.0.0.1:2379' };
+  assert.match(undoAll([edit], { choices })?.text ?? '', /second cluster/u);
+});
+
+test('a repair that has gone on to another member has no undo for its files', () => {
+  assert.equal(undoAll([edit], { earlierSteps: 3 }), undefined);
+});
+
+test('replaced data whose place is not known gets no commands', () => {
+  const undo = undoAll([{ text: 'Swap', command: onExamined('rescue') }]);
+  assert.deepEqual(undo?.lines, []);
+  assert.match(undo?.text ?? '', /before-\*/u);
+});
+
+test('a manifest that an earlier repair has parked goes back only if etcd ran before', () => {
+  const stop: RemedyStep = { ...edit, changes: ['/etcd.yaml', '/parked'], etcd: 'stops' };
+  const endsWithStart = (hasEtcd: boolean) =>
+    undoAll([stop], { kept: ['/parked'], ranBefore: { hasEtcd, units: [] } })?.lines.includes(
+      'mv -n /parked /etcd.yaml',
+    );
+  assert.equal(endsWithStart(true), true);
+  assert.equal(endsWithStart(false), false);
+});

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRescuedClusterId } from '../../../../node-core/formats/membership/rescued-cluster.js';
-import { chooseMember, chooseSide, type Side } from '../../../../source/etcd/identity/choose-side.js';
+import {
+  chooseMember,
+  chooseSide,
+  isFarBelow,
+  type Side,
+} from '../../../../source/etcd/identity/choose-side.js';
 import { type SeededRandom, seededRandom, testSeed } from '../../../support/seeded-random.js';
 
 const seed = testSeed();
@@ -119,4 +124,9 @@ test('a later write with a higher revision wins, but not against a serving quoru
   ];
   assert.equal(chooseSide(later, earlier).keep, 'own');
   assert.equal(chooseSide(later, { ...earlier, isServing: true }).keep, 'undecided');
+});
+
+test('a member that lags by a few revisions is not taken for a restored cluster', () => {
+  assert.equal(isFarBelow(49_990, 50_000), false);
+  assert.equal(isFarBelow(20_000, 50_000), true);
 });
