@@ -1,11 +1,13 @@
 /** Shows what an edit changes before it is confirmed. */
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import { classifyKey } from '../../base/credentials/names.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { diffLines, diffValues } from '../../keyspace/history/value-diff.js';
 import { maskPair } from '../../keyspace/watch/masked-pair.js';
 import { estimateContentBytes } from '../../kubernetes/codec/formats/recognize.js';
+import { isSecretKey } from '../../kubernetes/codec/registry-key.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
 import type { PreviewPart } from '../plans/plan.js';
 
@@ -45,16 +47,25 @@ export function previewLines(
 const holdsSecret = (key: ByteString, ...values: readonly (Uint8Array | undefined)[]): boolean =>
   values.some((value) => isSecretValue(key, value));
 
+/** Returns the name that masks more. A copy of a password or a Secret is still one, whatever the name of its key is. */
+export function chooseStricterName(key: ByteString, other: ByteString): ByteString {
+  const isOtherStricter =
+    isSecretKey(other) ||
+    (!isSecretKey(key) && classifyKey(key) !== 'single' && classifyKey(other) !== undefined);
+  return isOtherStricter ? other : key;
+}
+
 /**
- * Returns the change of a value for a plan. This is the only way of a value into a plan.
+ * Returns the change of a value for a plan or a comparison. This is the only way of a value into them.
  * @param key the name that may identify a Secret or a credential
  */
 export function previewChange(
   key: ByteString,
   before: Uint8Array | undefined,
   after: Uint8Array | undefined,
+  compare = diffValues,
 ): PreviewPart {
-  const lines = previewLines(before, after);
+  const lines = previewLines(before, after, compare);
   const hide = (masked: readonly string[]) => ({ lines: masked, revealed: lines, isValue: true }) as const;
   if (holdsSecret(key, before, after)) {
     return hide(['This may be a secret, so its changes are masked.']);
@@ -62,7 +73,7 @@ export function previewChange(
   const pair = [before, after].some(isTooLarge) ? undefined : maskPair(key, before, after);
   switch (pair?.kind) {
     case 'masked':
-      return hide(previewLines(pair.before, pair.after));
+      return hide(previewLines(pair.before, pair.after, compare));
     case 'binary':
       return hide(['(holds a credential, masked)']);
     default:

@@ -1,10 +1,8 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, keyAfter, toBytes } from '../../base/bytes/byte-string.js';
-import { classifyKey } from '../../base/credentials/names.js';
 import { byteSize, formatCount, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { ignoreDenied } from '../../etcd/client/read-failure.js';
-import { isSecretKey } from '../../kubernetes/codec/registry-key.js';
-import { previewChange } from '../edit/preview.js';
+import { chooseStricterName, previewChange } from '../edit/preview.js';
 import { nameKey } from '../edit/selection.js';
 import { addVolumes, noWrites } from '../plans/effects/write-volume.js';
 import type { PlanCheck, PlanPreview, PreviewPart } from '../plans/plan.js';
@@ -79,11 +77,7 @@ const indentDiff = (diff: readonly string[]): readonly string[] => [
 ];
 
 function previewReplacement({ source, put: { key, value } }: PutChange, found: KeyValue): PreviewPart {
-  // A copy of a password or a Secret is still one, whatever the name of its new key is.
-  const isSecretSource =
-    source !== undefined &&
-    (isSecretKey(source) || (!isSecretKey(key) && classifyKey(key) !== 'single' && classifyKey(source)));
-  const { lines, revealed } = previewChange(isSecretSource ? source : key, found.value, value);
+  const { lines, revealed } = previewChange(chooseStricterName(key, source ?? key), found.value, value);
   return { lines: indentDiff(lines), isValue: true, ...(revealed && { revealed: indentDiff(revealed) }) };
 }
 

@@ -43,9 +43,10 @@ export interface Difference {
   readonly name: string;
   /** `-`: only the first side has the key. `+`: only the second. `~`: the values differ. */
   readonly sign: '-' | '+' | '~';
-  /** The diff of the values. */
+  /** The diff of the values, with Secrets and credentials masked. */
   readonly lines: readonly string[];
-  readonly isSecret: boolean;
+  /** The diff without its masks. Missing if nothing is masked. */
+  readonly revealed?: readonly string[];
 }
 
 export type ComparisonStage =

@@ -1,6 +1,6 @@
 /** Compares two marked keys or directories at one revision, by their decrypted values. */
 
-import { previewLines } from '../../../actions/edit/preview.js';
+import { chooseStricterName, previewChange } from '../../../actions/edit/preview.js';
 import { nameKey, selectKey, selectPrefix } from '../../../actions/edit/selection.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
@@ -119,11 +119,21 @@ function describeDifference(change: KeyChange, [first, second]: Comparison['side
   const [before, after] = [change.before?.value, change.after?.value];
   const name = key === '' && first.isDirectory ? '(the directory’s own key)' : nameKey(key);
   if (before === undefined || after === undefined) {
-    return { name, sign: signOf(change), lines: [], isSecret: false };
+    return { name, sign: signOf(change), lines: [] };
   }
-  const isSecret =
-    detectNature(first.path + key, before).isSecret || detectNature(second.path + key, after).isSecret;
-  return { name, sign: '~', lines: condense(previewLines(before, after, diffWithoutManagers)), isSecret };
+  const [one, other] = [first.path + key, second.path + key];
+  const { lines, revealed } = previewChange(
+    chooseStricterName(one, other),
+    before,
+    after,
+    diffWithoutManagers,
+  );
+  // This also knows the records of Helm, and needs only one line.
+  if (detectNature(one, before).isSecret || detectNature(other, after).isSecret) {
+    const masked = ['~ masked, because it may be a secret'];
+    return { name, sign: '~', lines: masked, revealed: condense(revealed ?? lines) };
+  }
+  return { name, sign: '~', lines: condense(lines), ...(revealed && { revealed: condense(revealed) }) };
 }
 
 /** Turns the diff of two short values into one line, such as `10 → 20`. White space that would not be seen is pointed out. */

@@ -28,8 +28,8 @@ function listDifferences(
   width: number,
 ): readonly Row[] {
   const nameWidth = Math.min(width / 3, Math.max(0, ...differences.map(({ name }) => cellWidth(name))));
-  const texts = differences.flatMap(({ name, sign, lines, isSecret }): readonly Row[] => {
-    const shown = isSecret && !showsSecrets ? ['~ masked, because it may be a secret'] : lines;
+  const texts = differences.flatMap(({ name, sign, lines, revealed = lines }): readonly Row[] => {
+    const shown = showsSecrets ? revealed : lines;
     if (name === '') {
       return valueRows(shown, width);
     }
@@ -89,7 +89,7 @@ export function comparisonDialog(
     return undefined;
   }
   const { stage, showsSecrets } = comparison;
-  const hasSecret = stage.kind === 'done' && stage.differences.some(({ isSecret }) => isSecret);
+  const hasSecret = stage.kind === 'done' && stage.differences.some(({ revealed }) => revealed !== undefined);
   const isFromWal = moment !== undefined && moment < oldest;
   const isOver = stage.kind === 'done' || stage.kind === 'failed';
   return {

@@ -120,3 +120,24 @@ test('a comparison shows white space at the end of a value', async () => {
     assert.match(screen.frame, /~ log +"info" → "info ".*~ url.*white space differs at the end/su);
   });
 });
+
+test('a comparison masks credentials until x, also if only one of the keys is named like one', async () => {
+  const directories = {
+    ...{ '/a/config': '{"host":"db1","token":"QZJ-1"}', '/a/password': 'QZJ-2' },
+    ...{ '/b/config': '{"host":"db2","token":"QZJ-3"}', '/b/password': 'QZJ-4' },
+  };
+  for (const sides of [directories, { '/copy': 'QZJ-5', '/password': 'QZJ-6' }]) {
+    await withScreen({ client: new FakeClient({ ...demoCluster, keys: sides }).up() }, async (screen) => {
+      await screen.press('space', 'space', 'd');
+      await eventually('the comparison has ended', async () => {
+        await screen.advance(250);
+        return screen.frame.includes('x show secrets');
+      });
+      const readDialog = () => screen.frame.slice(screen.frame.indexOf('╭ Compare'));
+      assert.doesNotMatch(readDialog(), /QZJ/u);
+      assert.equal(/db1.*db2/su.test(readDialog()), sides === directories);
+      await screen.press('x');
+      assert.equal(readDialog().match(/QZJ-\d/gu)?.length, Object.keys(sides).length);
+    });
+  }
+});
