@@ -45,6 +45,7 @@ import { ProgressLine } from '../shared/progress.js';
 import { UnprovenPlanError } from '../shared/replan.js';
 import { confirmPlan, isConfirmedByFlags } from './confirmation.js';
 import { earlyUndoText, planText, undoText } from './plan-text.js';
+import { gateValues } from './value-gate.js';
 
 /** The flags of every command that changes a cluster. */
 export const gateFlags: readonly FlagSpec[] = [
@@ -68,7 +69,7 @@ export const hostGateFlags: readonly FlagSpec[] = [
 export const showSecretsFlag: FlagSpec = {
   name: 'show-secrets',
   type: 'boolean',
-  description: 'show the Secrets and credentials in the plan instead of masking them',
+  description: 'show the values in the plan without masks, also with --yes',
 };
 
 /** The flags of every command that changes a key. */
@@ -140,7 +141,7 @@ export async function confirmAndRunPlan(
     columns: prose.columns,
     rows: isAsked ? io.stdout.rows : undefined,
   };
-  await write(prose, planText(plan, view));
+  await write(prose, planText(gateValues(plan, invocation), view));
   io.screen?.showPlan(plan);
   if (!canRun(plan)) {
     await write(prose, snippetText(plan.next, commandFlags));

@@ -24,6 +24,7 @@ import { etcdctlFormatFlag, etcdctlFormats } from '../shared/output/format.js';
 import { write } from '../shared/output/write.js';
 import { bypassFlag, withKeysPorts } from './many-keys.js';
 import { gateFlags } from './run-maintenance.js';
+import { mayShowValues } from './value-gate.js';
 
 export const txnCommand: Command = {
   name: 'txn',
@@ -90,7 +91,8 @@ export const txnCommand: Command = {
     }),
 };
 
-async function readRequest(client: EtcdClient, { flags, io }: Invocation) {
+async function readRequest(client: EtcdClient, invocation: Invocation) {
+  const { flags, io } = invocation;
   const prompts = flags.has('interactive') || io.stdin.isTTY === true;
   const chunks = addAbortSignal(io.signal, io.stdin).iterator({ destroyOnReturn: false });
   try {
@@ -105,11 +107,7 @@ async function readRequest(client: EtcdClient, { flags, io }: Invocation) {
     if (!(error instanceof RequestTextError)) {
       throw error;
     }
-    throw new UsageError(
-      error.message === 'EOF'
-        ? 'the transaction is incomplete: end each of its three parts with an empty line'
-        : safeText(cutAfterSecretKey(error.message)),
-    );
+    throw new UsageError(explainWrongText(error, invocation));
   } finally {
     // The confirmation reads the same terminal.
     await chunks.return?.();
@@ -127,6 +125,18 @@ async function requireOperations(client: EtcdClient, count: number, signal: Abor
       message`a transaction of ${formatNumber(count)} or more operations would exceed the member's ${limit}: send fewer at once, or raise that limit`,
     ),
   );
+}
+
+function explainWrongText({ message: text, lineNumber }: RequestTextError, invocation: Invocation): string {
+  if (text === 'EOF') {
+    return 'the transaction is incomplete: end each of its three parts with an empty line';
+  }
+  if (lineNumber === undefined || mayShowValues(invocation)) {
+    return safeText(cutAfterSecretKey(text));
+  }
+  // etcdctl's messages quote the line after a colon, or in parentheses.
+  const [problem = ''] = text.split(/:| \(/u);
+  return `line ${formatNumber(lineNumber)} of the transaction: ${safeText(problem)}; --dry-run quotes the line`;
 }
 
 /** The message quotes the wrong line, in which the value follows the key. */

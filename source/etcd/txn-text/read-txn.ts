@@ -34,12 +34,13 @@ export async function readTxn(
   const lines = readLines(input);
   const operationsMax = Math.floor(getHeapStatistics().heap_size_limit / heapBytesPerOperation);
   let operations = 0;
+  let endedParts = 0;
   let nextCheck = uncheckedOperationsMax;
   async function readPart<T>(title: string, parse: (line: ByteString) => T): Promise<T[]> {
     await prompt?.(title);
     const parsed: T[] = [];
     for (let line = await takeLine(lines); line !== ''; line = await takeLine(lines)) {
-      parsed.push(parse(line));
+      parsed.push(parseLine(parse, line, operations + endedParts + 1));
       if (parsed.length === nextCheck) {
         await requireOperations(parsed.length);
         nextCheck *= 2;
@@ -51,6 +52,7 @@ export async function readTxn(
         );
       }
     }
+    endedParts += 1;
     return parsed;
   }
   return {
@@ -58,6 +60,16 @@ export async function readTxn(
     success: await readPart('success requests (get, put, del):', parseRequest),
     failure: await readPart('failure requests (get, put, del):', parseRequest),
   };
+}
+
+function parseLine<T>(parse: (line: ByteString) => T, line: ByteString, lineNumber: number): T {
+  try {
+    return parse(line);
+  } catch (error) {
+    throw error instanceof RequestTextError
+      ? new RequestTextError(error.message, error.exitCode, lineNumber)
+      : error;
+  }
 }
 
 async function takeLine(lines: AsyncIterator<ByteString, undefined>): Promise<ByteString> {
