@@ -17,7 +17,7 @@ const restoreChoices = message`choose by what was lost:
   all data, if repair cannot help      ${onExamined('rescue', 'FILE', '--dry-run')}
   the quorum, if repair cannot help    ${onExamined('recover')}
   the host of one member               ${onExamined('member', 'replace', 'MEMBER')}
-  free space in the database           ${onExamined('reclaim')}`;
+  free space in the database           ${onExamined('reclaim', '--snapshot', 'FILE')}`;
 
 const rollbackAdvice = message`${onExamined('kube', 'history', 'KIND/NAME', '-n', 'NAMESPACE')} lists the changes of an object, and the command that rolls it back`;
 

@@ -8,7 +8,8 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { databaseStepBytes } from '../../../etcd/files/reserve.js';
 import { message, setting, type Text } from '../../../messages/message.js';
 import { placeSettings } from '../../../messages/render.js';
-import { onExamined } from '../../../messages/typed-command.js';
+import { type EtcdscopeCommand, onExamined } from '../../../messages/typed-command.js';
+import { nameSnapshot } from '../../../triage/evidence/cluster/default-arguments.js';
 import type { ClusterEvidence, DiskEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import {
   findRespondingMembers,
@@ -28,6 +29,8 @@ import { scaleToPages, type WriteVolume } from './write-volume.js';
 /** The share of the quota above which a plan warns, and which a test must not exceed. */
 const muchShare = 0.8;
 const quotaReserveShare = 0.05;
+/** The margin is wide, because a copy needs adjacent free pages. */
+const mostlyFreeShare = 0.25;
 /** A smaller change is worth neither a line for a passed check, nor a search of this host's processes. */
 export const notableBytes = 10_000;
 
@@ -38,8 +41,11 @@ export const notableBytes = 10_000;
 const scaleReserve = (reserveBytes: number, { storedBytes }: WriteVolume): number =>
   Math.min(reserveBytes, 100 * storedBytes);
 
+const createReclaim = (evidence: ClusterEvidence): EtcdscopeCommand =>
+  onExamined('reclaim', '--snapshot', nameSnapshot(evidence));
+
 const adviseOnQuota = (evidence: ClusterEvidence): Text =>
-  message`${placeSettings(message`raise ${setting('quota-backend-bytes')}`, findHostEtcd(evidence)?.settingPlace)}, or free space with ${onExamined('reclaim')}`;
+  message`${placeSettings(message`raise ${setting('quota-backend-bytes')}`, findHostEtcd(evidence)?.settingPlace)}, or free space with ${createReclaim(evidence)}`;
 
 /** @param next the part of the effect's volume that the evidence does not include yet */
 export function checkRoom(
@@ -65,7 +71,7 @@ function checkWorstQuota(
   const checks = findRespondingMembers(evidence).flatMap((each) =>
     effect.kind === 'writes-keys'
       ? checkQuota(each, effect, next, evidence)
-      : checkDeletion(each, effect, next),
+      : checkDeletion(each, effect, next, evidence),
   );
   const { failed = [], caution = [], passed = [] } = Object.groupBy(checks, ({ result }) => result);
   return [...failed, ...caution, ...passed].slice(0, 1);
@@ -84,7 +90,8 @@ function predictFileBytes({ status }: RespondingMember, { volume }: KeysEffect, 
 /**
  * Returns the size of the file if no copy of the last leaf reuses a page. bbolt splits a leaf at five records, and keeps
  * three of them in the last leaf. So later writes copy the newest record up to four times, and four earlier records are
- * written up to eight times in all, but none more than three times.
+ * written up to eight times in all, but none more than three times. In a file that is mostly free, only the copies of
+ * the newest record count as growth.
  */
 function predictWorstFileBytes(
   { status }: RespondingMember,
@@ -92,7 +99,9 @@ function predictWorstFileBytes(
 ): number {
   const { dbSize, dbSizeInUse = dbSize } = status;
   const earlierBytes = Math.max(0, dbSizeInUse + storedBytes - largestBytes);
-  const copiedBytes = 4 * largestBytes + Math.min(8 * largestBytes, 3 * earlierBytes);
+  const earlierCopiesBytes = Math.min(8 * largestBytes, 3 * earlierBytes);
+  const isMostlyFree = dbSizeInUse + storedBytes + earlierCopiesBytes <= mostlyFreeShare * dbSize;
+  const copiedBytes = 4 * largestBytes + (isMostlyFree ? 0 : earlierCopiesBytes);
   return Math.max(dbSize + largestBytes, dbSizeInUse + storedBytes) + copiedBytes;
 }
 
@@ -101,12 +110,13 @@ function checkDeletion(
   responding: RespondingMember,
   effect: KeysEffect,
   next: WriteVolume,
+  evidence: ClusterEvidence,
 ): readonly PlanCheck[] {
   const quota = measureQuotaUse(responding);
   if (quota === undefined || predictFileBytes(responding, effect, next) < quota.bytes) {
     return [];
   }
-  const text = message`deletions take space, too, and these may fill the quota of ${memberLabel(responding.member)}: run ${onExamined('reclaim')} right afterwards`;
+  const text = message`deletions take space, too, and these may fill the quota of ${memberLabel(responding.member)}: run ${createReclaim(evidence)} right afterwards`;
   return [cautionCheck(text)];
 }
 

@@ -78,10 +78,25 @@ test('a large value is refused if copies of earlier values may fill the quota', 
   const value = writeOf({ storedBytes: 1e6, largestBytes: 1e6 });
   const check = (dbSize: number) => checkQuota(value, dbSize, { quota: { kind: 'reported', bytes: 20e6 } });
   assertChecks(await check(7e6 - 1), ['passed', /45 % of its quota$/u]);
-  assertChecks(await check(7e6), ['failed', /45 % .* may fill it: raise .*etcdscope reclaim/u]);
+  assertChecks(await check(7e6), [
+    'failed',
+    /45 % .* may fill it: raise .*etcdscope reclaim --snapshot \S+\.db$/u,
+  ]);
   assertChecks(await check(17e6), ['failed', /95 % .* may fill it/u]);
   assertChecks(await checkQuota(value, 0, { quota: { kind: 'reported', bytes: 8e6 } }), ['passed', /25 %/u]);
   assertChecks(await check(17e6 + 1), ['failed', /95 % of its quota: raise/u]);
+});
+
+test('a file that is mostly free needs room only for the copies of the new value', async () => {
+  const value = writeOf({ storedBytes: 1e6, largestBytes: 1e6 });
+  const check = (dbSize: number, dbSizeInUse: number, bytes = 100e6) =>
+    checkQuota(value, dbSize, { dbSizeInUse, quota: { kind: 'reported', bytes } });
+  assertChecks(await check(91e6, 3e6), ['caution', /92 % of its quota$/u]);
+  assertChecks(await check(92e6, 14e6), ['caution', /93 % of its quota$/u]);
+  assertChecks(await check(92e6, 14e6 + 1), ['failed', /93 % .* may fill it/u]);
+  // The free pages may be too scattered for the value.
+  assertChecks(await check(45e6 - 1, 1e6, 50e6), ['caution', /92 % of its quota$/u]);
+  assertChecks(await check(45e6, 1e6, 50e6), ['failed', /92 % .* may fill it/u]);
 });
 
 /** Follows bbolt's `splitTwo` for one record a commit, on a file that reuses no page. Returns the bytes that it writes. */
@@ -132,7 +147,7 @@ test('the quota never refuses a deletion, but a deletion that fills it is a caut
   assertChecks(await checkQuota(deletion, 999e6 - 1));
   assertChecks(await checkQuota(deletion, 999e6), [
     'caution',
-    /may fill the quota of m1: run etcdscope reclaim/u,
+    /may fill the quota of m1: run etcdscope reclaim --snapshot \S+\.db /u,
   ]);
   assertChecks(await checkQuota(deletion, 3e9, { quota: { kind: 'none' } }));
   assertChecks(await checkQuota(deletion, 1e9, { alarms: [{ memberId: memberId(1), alarm: 'NOSPACE' }] }));
