@@ -21,8 +21,10 @@ export interface LeaseChoice {
   readonly drops: DroppedLeases;
   /** The flag or command that writes the keys whose lease has ended. Undefined if the caller offers that itself. */
   readonly override?: Part;
-  /** Finds the keys that have a lease in the cluster now. Only a caller that replaces existing keys needs it. */
+  /** Finds the keys that have another lease in the cluster now. Only a caller that replaces existing keys needs it. */
   readonly findLeased?: (puts: readonly LeasedKey[]) => Promise<ReadonlySet<ByteString>>;
+  /** True to leave out such a key also while its former lease is alive, as it is shortly after its client has restarted. */
+  readonly keepsNewLeases?: boolean;
 }
 
 export interface ChosenKeys<Put> {
@@ -46,14 +48,15 @@ const dropLease = <Put extends LeasedKey>(put: Put): Put => ({ ...put, lease: 0n
 export async function chooseByLease<Put extends LeasedKey>(
   ports: LeasePorts,
   all: readonly Put[],
-  { drops, override, findLeased }: LeaseChoice,
+  { drops, override, findLeased, keepsNewLeases = false }: LeaseChoice,
 ): Promise<ChosenKeys<Put>> {
   if (drops === 'all') {
     return { puts: all.map(dropLease), leftOut: undefined, ended: undefined, checks: checkLocks(all) };
   }
   const { lapsed, released } = await sortByLease(ports, all);
-  const leased = await findLeased?.(lapsed);
-  const renewed = lapsed.filter(({ key }) => leased?.has(key));
+  const candidates = keepsNewLeases ? all.filter(({ lease }) => lease !== 0n) : lapsed;
+  const leased = await findLeased?.(candidates);
+  const renewed = candidates.filter(({ key }) => leased?.has(key));
   const unowned = lapsed.filter(({ key }) => !leased?.has(key));
   const dropped = drops === 'ended' ? unowned : [];
   const ended = describeLeftOut(drops === 'ended' ? [] : unowned, 'this cluster lacks the lease');
@@ -68,7 +71,7 @@ export async function chooseByLease<Put extends LeasedKey>(
     ended === undefined || override === undefined
       ? reason || undefined
       : message`${reason}; ${override} writes keys with an ended lease permanently`;
-  const [doubted, unleased] = [new Set([...lapsed, ...released]), new Set(dropped)];
+  const [doubted, unleased] = [new Set([...lapsed, ...released, ...renewed]), new Set(dropped)];
   return {
     puts: all
       .filter((put) => !doubted.has(put) || unleased.has(put))

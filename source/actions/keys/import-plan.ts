@@ -3,7 +3,7 @@ import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { isEncrypted } from '../../kubernetes/codec/envelope.js';
 import { renderForCaller } from '../../messages/caller.js';
-import { message } from '../../messages/message.js';
+import { message, type Text } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
 import { describeMissingMembers } from '../../triage/evidence/cluster/responding-members.js';
 import { listBypassFlag, nameKey, selectKey } from '../edit/selection.js';
@@ -48,14 +48,19 @@ export async function prepareImport(
       ...(overwrites ? ['--overwrite'] : []),
       ...listBypassFlag(bypasses),
     );
-  const { puts, leftOut, checks } = await chooseByLease(ports, file.keys, {
+  const { puts, leftOut, ended, checks } = await chooseByLease(ports, file.keys, {
     override: repeat(true, request.overwrites),
     drops,
     findLeased: (some) => findLeasedKeys(ports, some),
+    keepsNewLeases: !request.overwrites,
   });
+  // A client has registered the other left-out keys again, or has released them. So the cluster lacks nothing.
+  const shortfall = ended === undefined ? undefined : leftOut;
   const [first] = puts;
   if (first === undefined) {
-    return refusePlan(leftOut ?? `${name} has no keys`);
+    return leftOut === undefined
+      ? refusePlan(`${name} has no keys`)
+      : explainNoWrites(name, leftOut, shortfall);
   }
   const { header } = await ports.client.kv.range(
     { key: toBytes(first.key), countOnly: true },
@@ -82,9 +87,7 @@ export async function prepareImport(
   }
   const count = tally.total - tally.same;
   if (count === 0) {
-    return leftOut === undefined
-      ? { kind: 'needless', reason: `the cluster has the values of ${name} already` }
-      : refusePlan(leftOut);
+    return explainNoWrites(name, leftOut, shortfall);
   }
   const [verdict, evidence] = await Promise.all([guard.judge(ports, bypasses), collectPlanEvidence(ports)]);
   if ('reason' in verdict) {
@@ -97,7 +100,7 @@ export async function prepareImport(
     identity: recallImport(file, request.name).identity,
     revision,
     count,
-    shortfall: leftOut && renderForCaller(leftOut),
+    shortfall: shortfall && renderForCaller(shortfall),
     volume: tally.volume,
     leases: [...tally.leases],
     wayBack: { revision, isOnlyCopy: tally.replaced > 0 },
@@ -135,14 +138,26 @@ export async function prepareImport(
   };
 }
 
+function explainNoWrites(name: string, leftOut: Text | undefined, shortfall: Text | undefined): PlanResult {
+  if (shortfall !== undefined) {
+    return refusePlan(shortfall);
+  }
+  const reason =
+    leftOut === undefined
+      ? `the cluster has the values of ${name} already`
+      : message`${name} changes only keys that are ${leftOut}`;
+  return { kind: 'needless', reason };
+}
+
+/** Finds the keys that have a lease now, and another one than their put. */
 export async function findLeasedKeys(
   ports: KeysPorts,
   puts: readonly LeasedKey[],
 ): Promise<ReadonlySet<ByteString>> {
   const keys = new Set<ByteString>();
   for await (const page of new KeyReader(ports).read(puts, ({ key }) => [key, 0])) {
-    for (const [{ key }, found] of page) {
-      if (found !== undefined && found.lease !== 0n) {
+    for (const [{ key, lease }, found] of page) {
+      if (found !== undefined && found.lease !== 0n && found.lease !== lease) {
         keys.add(key);
       }
     }
