@@ -3,6 +3,7 @@ import { byteSize, formatCount, formatNumber, hexId } from '../../base/text/quan
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { describeMissingMembers } from '../../triage/evidence/cluster/responding-members.js';
+import { namesNothing } from '../edit/selection.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import type { KeysEffect } from '../plans/effects/effect.js';
 import type { WriteVolume } from '../plans/effects/write-volume.js';
@@ -183,7 +184,7 @@ function checkTarget(facts: CopyFacts): readonly PlanCheck[] {
     );
   }
   return obstacles.length > 0
-    ? obstacles.map((text) => refuseOr(replaces, text))
+    ? obstacles.map((text) => refuseOr(facts, text))
     : [passCheck(describeSafety(target))];
 }
 
@@ -217,10 +218,12 @@ function findAccident({ target, keys, revision, sourcePrefix, targetPrefix }: Co
     : undefined;
 }
 
-const refuseOr = (isAllowed: boolean, text: string): PlanCheck =>
-  isAllowed
+function refuseOr({ replaces, sourcePrefix, targetPrefix }: CopyFacts, text: string): PlanCheck {
+  const flags = [sourcePrefix, targetPrefix].some(namesNothing) ? '--replace --all-keys' : '--replace';
+  return replaces
     ? cautionCheck(text)
-    : failCheck(`${text}: choose another --to-prefix, or allow it with --replace`);
+    : failCheck(`${text}: choose another --to-prefix, or allow it with ${flags}`);
+}
 
 function describeWrites({ keys, volume, target, targetRevision, operationsMax }: CopyFacts): KeysEffect {
   const missing = Math.max(0, keys - target.equal);

@@ -45,6 +45,9 @@ export const selectPrefix = (prefix: ByteString): KeySelection => ({
   to: prefixEnd(prefix),
 });
 
+/** True for the start of a prefix or a range as an unset variable leaves it, such as `$DIR`, `/$DIR/` or etcd's `\0`. */
+export const namesNothing = (start: ByteString): boolean => /^[/\0 \t\r\n]*$/u.test(start);
+
 export const isSelected = ({ from, to }: KeySelection, key: ByteString): boolean => key >= from && key < to;
 
 /** The longest prefix that all keys of the selection have. */

@@ -28,6 +28,13 @@ import { areAllTrue, compareWithPresent, listTxnEffects, requireReadPermissions 
 export const hasWrites = ({ success, failure }: TxnRequest): boolean =>
   [...success, ...failure].some(({ requestRange }) => requestRange === undefined);
 
+/** Lists the prefixes and ranges that either branch deletes. */
+export const listDeletedRanges = ({ success, failure }: TxnRequest): readonly KeySelection[] =>
+  [...success, ...failure]
+    .flatMap(({ requestDeleteRange }) => requestDeleteRange ?? [])
+    .map(toSelection)
+    .filter(({ kind }) => kind !== 'key');
+
 const noKeys = { count: 0, volume: noWrites, isKubernetes: false };
 
 /** Describes both branches without any value, and guards the keys of both. @throws EtcdError */

@@ -17,7 +17,7 @@ import { type ConnectionFlagName, connectionFlags } from '../../etcd/connect/fla
 import { createPacedReads } from '../../keyspace/paced-reads.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { setCallerFlags } from '../../messages/caller.js';
-import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { type Command, type Invocation, parseTextFlag, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { explainWrongPath } from '../shared/no-keys.js';
@@ -28,6 +28,7 @@ import { linesText, write } from '../shared/output/write.js';
 import { isHungUp } from '../shared/process-io.js';
 import { ProgressLine } from '../shared/progress.js';
 import { repeatArguments } from '../shared/repeat-arguments.js';
+import { allKeysFlag, requireNamedKeys } from './all-keys.js';
 import { confirmAndRunPlan, gateFlags, type RunFrame } from './run-maintenance.js';
 
 const allEqual = 0;
@@ -79,6 +80,7 @@ export const copyCommand: Command = {
       description:
         'make the target equal to the source even if it already has keys: replace different values, and delete keys that the source lacks',
     },
+    { ...allKeysFlag, description: 'allow --replace with a prefix that names nothing, such as "" or /' },
     {
       name: 'drop-leases',
       type: 'boolean',
@@ -123,6 +125,7 @@ async function runCopy(invocation: Invocation): Promise<number> {
   const targetPrefix = typeof toPrefix === 'string' ? parseKeyOperand(toPrefix, isHex) : prefix;
   const operationsMax = parseCountFlag(flags, 'max-txn-ops', 128, 2);
   const toTarget = connectToTarget(invocation);
+  requireNamedPrefixes([prefix, targetPrefix], invocation);
   try {
     return await withClient(invocation, (sourceClient, source) =>
       withClient(toTarget, async (targetClient, target) => {
@@ -155,6 +158,16 @@ async function runCopy(invocation: Invocation): Promise<number> {
     }
     await writeHint(io, `etcdscope: ${explainError(error)}\n`);
     return couldNotCopy;
+  }
+}
+
+/** Without `--replace` or `--rev`, a copy changes only the keys that it has written, so it may take any prefix. */
+function requireNamedPrefixes(prefixes: readonly Uint8Array[], invocation: Invocation): void {
+  const { flags } = invocation;
+  if (flags.has('replace') || parseCountFlag(flags, 'rev', 0) > 1) {
+    // Only `make-mirror` takes a password as an argument.
+    const login = { 'dest-password': undefined, 'dest-user': parseTextFlag(flags, 'to-user') };
+    requireNamedKeys(prefixes.map(fromBytes), invocation, flags.has('to-password') ? login : {});
   }
 }
 

@@ -16,6 +16,7 @@ import { askLine } from '../shared/ask-line.js';
 import { type Command, type Invocation, parseTextFlag, UsageError } from '../shared/command.js';
 import { parseKeyOperand, parseKeyRange } from '../shared/key-range.js';
 import { explainWrongPath } from '../shared/no-keys.js';
+import { allKeysFlag, requireNamedKeys } from './all-keys.js';
 import { changeKey, parseWriteFlags } from './change-key.js';
 import { withKeysPorts } from './many-keys.js';
 import { changeFlags, planAndRun } from './run-maintenance.js';
@@ -33,9 +34,10 @@ export const delCommand: Command = {
     {
       name: 'prefix',
       type: 'boolean',
-      description: 'delete all keys that begin with KEY; "" selects all keys',
+      description: 'delete all keys that begin with KEY',
     },
     { name: 'from-key', type: 'boolean', description: 'delete KEY and all later keys, in byte order' },
+    allKeysFlag,
     {
       name: 'range',
       type: 'boolean',
@@ -73,6 +75,7 @@ export const delCommand: Command = {
   run: (invocation) => {
     const selection = parseSelection(invocation);
     if (selection !== undefined) {
+      requireNamedKeys([selection.from], invocation);
       return deleteSelection(selection, invocation);
     }
     const requested = parseWriteFlags(invocation.operands[0], invocation.flags);

@@ -4,6 +4,7 @@ import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { explainWrongPath } from '../shared/no-keys.js';
+import { allKeysFlag, requireNamedKeys } from './all-keys.js';
 import { bypassFlag, withKeysPorts } from './many-keys.js';
 import { gateFlags, planAndRun, showSecretsFlag } from './run-maintenance.js';
 
@@ -16,6 +17,7 @@ const shared = {
       description: 'select all keys that begin with KEY, and replace that prefix with NEW_KEY',
     },
     { name: 'overwrite', type: 'boolean', description: 'replace existing keys that have a different value' },
+    { ...allKeysFlag, description: 'with --prefix, accept / as KEY or NEW_KEY, although it names nothing' },
     bypassFlag,
     { name: 'hex', type: 'boolean', description: 'KEY and NEW_KEY are hexadecimal' },
     showSecretsFlag,
@@ -68,6 +70,9 @@ export function parseTransfer(
 
 function transfer(change: TransferRequest['change'], invocation: Invocation): Promise<number> {
   const request = parseTransfer(change, invocation);
+  if (request.source.kind === 'prefix') {
+    requireNamedKeys([request.source.from, request.target], invocation);
+  }
   return planAndRun(invocation, async (client, target) => {
     const { kind, from } = request.source;
     await explainWrongPath(client, target, { key: toBytes(from), isSingle: kind === 'key' }, invocation);

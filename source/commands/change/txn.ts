@@ -2,7 +2,7 @@ import { addAbortSignal } from 'node:stream';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { EncodingError } from '../../../node-core/shared/text-file.js';
 import type { TxnResponse } from '../../../proto/generated/etcdserverpb.js';
-import { draftTxn, hasWrites } from '../../actions/keys/txn-plan.js';
+import { draftTxn, hasWrites, listDeletedRanges } from '../../actions/keys/txn-plan.js';
 import { maskText } from '../../base/credentials/mask-text.js';
 import { classifyKey } from '../../base/credentials/names.js';
 import { formatNumber } from '../../base/text/quantities.js';
@@ -22,6 +22,7 @@ import { type Command, type Invocation, parseTextFlag, UsageError } from '../sha
 import { withClient } from '../shared/connection.js';
 import { etcdctlFormatFlag, etcdctlFormats } from '../shared/output/format.js';
 import { write } from '../shared/output/write.js';
+import { allKeysFlag, requireNamedKeys } from './all-keys.js';
 import { bypassFlag, withKeysPorts } from './many-keys.js';
 import { gateFlags } from './run-maintenance.js';
 import { mayShowValues } from './value-gate.js';
@@ -40,6 +41,7 @@ export const txnCommand: Command = {
       description:
         'prompt for comparisons, requests on success, and requests on failure; an empty line ends each part',
     },
+    allKeysFlag,
     bypassFlag,
     {
       name: 'show-secrets',
@@ -63,6 +65,10 @@ export const txnCommand: Command = {
       };
       let response: TxnResponse | undefined;
       if (hasWrites(request)) {
+        requireNamedKeys(
+          listDeletedRanges(request).map(({ from }) => from),
+          invocation,
+        );
         const draft = await withKeysPorts(client, target, io, (ports) =>
           draftTxn(
             ports,

@@ -63,7 +63,9 @@ export function parseKeyRange(
   }
   if (key.length === 0) {
     throw new UsageError(
-      `etcd has no empty key; to ${command === 'get' ? 'read' : 'delete'} all keys: ${renderForCaller(onExamined(command, '--prefix', ''))}`,
+      command === 'get'
+        ? `etcd has no empty key; to read all keys: ${renderForCaller(onExamined('get', '--prefix', ''))}`
+        : 'KEY is empty, and etcd has no empty key; name the first key of the range',
     );
   }
   return { key, rangeEnd: end === undefined ? new Uint8Array() : parseKeyOperand(end, hex) };

@@ -35,9 +35,9 @@ export function repeatCommandLine(
 ): string {
   const line = { ...findRun().line, ...replaced };
   const { command, operands, flags } = line;
-  const changed = Object.entries(changes).flatMap(([name, value]) =>
-    value === undefined ? [] : `--${name}=${value}`,
-  );
+  const changed = Object.entries(changes)
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => (value === true ? `--${name}` : `--${name}=${value}`));
   const kept = [...flags]
     .map(([name]) => name as FlagName)
     .filter((name) => !(name in changes || isConnectionFlag(name)));

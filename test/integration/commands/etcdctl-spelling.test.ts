@@ -220,7 +220,10 @@ test("etcdctl's lines work as our own commands", async (t) => {
     });
     await kv.put({ key: bytes('/registry/secrets/default/s'), value: bytes(secret) });
     for (const request of ['put /registry/secrets/default/s x', 'del "" --prefix']) {
-      await assert.rejects(ours('txn --yes', { input: `\n\n${request}\n\n` }), /--bypass-kubernetes/u);
+      await assert.rejects(
+        ours('txn --all-keys --yes', { input: `\n\n${request}\n\n` }),
+        /--bypass-kubernetes/u,
+      );
     }
     const options = { input: '\nget /registry --prefix\n\n\n', isTerminal: true };
     for (const line of ['txn', 'get /registry --prefix -w fields']) {

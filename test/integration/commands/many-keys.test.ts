@@ -142,7 +142,7 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
       await stage.etcd.etcdctl('del', ...line.split(' ').filter((word) => word !== '--range'));
       const expected = await stage.read();
       await stage.reset(odd);
-      const said = await stage.run(`del ${line} --yes`);
+      const said = await stage.run(`del ${line}${line.startsWith(' ') ? ' --all-keys' : ''} --yes`);
       assert.deepEqual(await stage.read(), expected, line);
       if (line.startsWith('/a/ ')) {
         await stage.undo(said);
@@ -275,10 +275,7 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
       await stage.client.lease.revoke(ended);
       await stage.reset({});
       await put('/svc/back', live);
-      // The released lock is left out, so an import exits with code 1.
-      await stage
-        .run(`${line} --drop-ended-leases --yes`)
-        .catch((error) => assert.match(String(error), /released/u));
+      assert.match((await stage.run(`${line} --drop-ended-leases --yes`)).stdout, /▲ .*lock was released/u);
       const found = await Promise.all(Object.keys(leases).map((key) => stage.readLease(key)));
       assert.deepEqual(found, [live, undefined, 0n, live], line);
     }
@@ -316,7 +313,7 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
     const secret = { '/k8s/secrets/shop/s': 'k8s:enc:aesgcm:v1:key1:\x01\x02' };
     await stage.reset({ ...numbered('/app/', 3), '/k8s/events/shop/e': object, ...secret });
     await stage.run('export /k8s/events/ ~/events.json');
-    for (const line of ['del  --prefix', 'del /b --from-key', 'mv /k8s/events/ /x/ --prefix']) {
+    for (const line of ['del  --prefix --all-keys', 'del /b --from-key', 'mv /k8s/events/ /x/ --prefix']) {
       await assert.rejects(stage.run(`${line} --yes`), /--bypass-kubernetes/u, line);
     }
     await assert.rejects(stage.run('cp /k8s/secrets/ /x/ --prefix --bypass-kubernetes --yes'), /encrypted/u);
@@ -331,7 +328,7 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
   },
   'a transaction that deletes all keys gets the cautions of del': async (stage) => {
     await stage.reset(numbered('/a/', 1_000));
-    const words = ['txn', '--dry-run', `--endpoints=${stage.etcd.endpoints[0]}`];
+    const words = ['txn', '--all-keys', '--dry-run', `--endpoints=${stage.etcd.endpoints[0]}`];
     const { stdout, stderr } = await runProgram(words, { stdin: '\ndel "" --prefix\n\n\n' });
     assert.match(stdout + stderr, /▲ this deletes every key.*▲ no snapshot/su);
   },
@@ -357,7 +354,7 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
     await writeFile(file('get.json'), (await stage.run('get  --prefix -w json')).stdout);
     for (const name of ['all.json', 'etcdctl.json', 'get.json']) {
       await stage.reset({ '/a': '1', '/a/x': 'old', '/kept': 'k' });
-      const { stdout } = await stage.run(`import ~/${name} --yes`);
+      const { stdout } = await stage.run(`import ~/${name} --yes --show-secrets`);
       assert.match(stdout, /5 new keys, 1 replaced, 1 with the same value.*~ \/a\/x.*old/su);
       assert.deepEqual(await stage.read(), { ...odd, '/kept': 'k' }, name);
     }
