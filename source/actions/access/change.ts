@@ -8,8 +8,8 @@ export type LeaseChange =
   | { readonly kind: 'renew-lease'; readonly id: bigint; readonly isRepeated: boolean }
   /** `bypasses`: the lease may have keys that Kubernetes keeps. */
   | { readonly kind: 'revoke-lease'; readonly id: bigint; readonly bypasses: boolean }
-  /** The leases that have no keys and a long TTL. */
-  | { readonly kind: 'revoke-leases' };
+  /** The leases that have no keys and a long TTL. `sparesRenewed` keeps those that have missed no renewal. */
+  | { readonly kind: 'revoke-leases'; readonly sparesRenewed: boolean };
 
 export type UserChange =
   /** A user without a password logs in with a certificate. */

@@ -5,8 +5,18 @@ import { describeStop } from '../../base/errors/hangup.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
-import { formatSeconds, listLeaseIds, readLease, readLeases } from '../../keyspace/leases/read-lease.js';
+import { revokeUnusedCommand } from '../../keyspace/leases/pile.js';
+import {
+  formatSeconds,
+  type Lease,
+  listLeaseIds,
+  readLease,
+  readLeases,
+} from '../../keyspace/leases/read-lease.js';
 import { longTtlSeconds } from '../../keyspace/leases/survey.js';
+import { message } from '../../messages/message.js';
+import { comment } from '../../messages/script.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { LeasesStep } from '../plans/access-step.js';
 import { noWrites, type WriteVolume } from '../plans/effects/write-volume.js';
 import { cautionCheck } from '../plans/plan-checks.js';
@@ -29,9 +39,22 @@ interface KeylessLease {
 /** A revocation stores nothing in the database, but it is an entry in the WAL. */
 const measureRevocations = (count: number): WriteVolume => ({ ...noWrites, requestBytes: count * 100 });
 
-export async function draftKeylessRevocation(context: DraftContext): Promise<Drafted> {
-  const { leases, countByTtl, withKeys, short, unread } = await findKeylessLeases(context);
+const revokeRenewedCommand = onExamined(...revokeUnusedCommand.words, '--include-renewed', '--yes');
+
+const describeSpared = (count: number): string =>
+  `${formatCount(count, 'lease')} without keys and with half of the TTL or more left, which live clients may hold`;
+
+export async function draftKeylessRevocation(
+  sparesRenewed: boolean,
+  context: DraftContext,
+): Promise<Drafted> {
+  const found = await findKeylessLeases(sparesRenewed, context);
+  const { leases, countByTtl, withKeys, short, unread, renewed } = found;
+  const spared = `--yes keeps ${describeSpared(renewed)}. A leaked lease is revoked by a later run. To revoke them all now, run`;
   const others = `${formatCount(withKeys, 'lease')} with keys, ${formatNumber(short)} with a TTL under ${formatSeconds(longTtlSeconds)}${unread === 0 ? '' : `, and ${formatNumber(unread)} whose keys this user may not read`}`;
+  if (leases.length === 0 && renewed > 0) {
+    return { kind: 'needless', reason: message`${spared} ${revokeRenewedCommand}` };
+  }
   if (leases.length === 0) {
     return skipPlan(`there is no long lease without keys: etcd has ${others}`);
   }
@@ -45,18 +68,22 @@ export async function draftKeylessRevocation(context: DraftContext): Promise<Dra
     happens: [
       `Revokes these leases, ${batchSize} at a time. Their most common TTLs: ${ttls.join(', ')}.`,
       `Keeps ${others}.`,
+      ...(renewed === 0 ? [] : [`Keeps ${describeSpared(renewed)}.`]),
       'Reads each lease again right before its revocation, and keeps it if it has got a key or was renewed since this plan.',
       'A leader change resets all TTLs, so it counts as a renewal.',
     ],
     checks: [
       cautionCheck(
-        'a live client may still hold such a lease, and renew it only every third of its TTL: unless you wait that long before you confirm, its session can end',
+        sparesRenewed
+          ? 'a live client that renews its lease only after half of its TTL, or never, loses its session'
+          : 'a live client may still hold such a lease, and renew it only every third of its TTL: unless you wait that long before you confirm, its session can end',
       ),
       cautionCheck(
         'etcd cannot revoke on a condition: a key that is put between the last read of its lease and the revocation is deleted',
       ),
     ],
     undo: 'The leases cannot be restored.',
+    ...(renewed > 0 && { next: [comment(`${spared}:`), revokeRenewedCommand] }),
     words: undefined,
     steps: [
       {
@@ -71,7 +98,10 @@ export async function draftKeylessRevocation(context: DraftContext): Promise<Dra
   };
 }
 
-async function findKeylessLeases({ client, signal, onProgress, nowMs }: DraftContext) {
+async function findKeylessLeases(
+  sparesRenewed: boolean,
+  { client, signal, onProgress, nowMs }: DraftContext,
+) {
   const all = await listLeaseIds(client.lease, signal, Math.max(client.commandTimeoutMs, listTimeoutMs));
   const found = {
     leases: [] as KeylessLease[],
@@ -79,24 +109,36 @@ async function findKeylessLeases({ client, signal, onProgress, nowMs }: DraftCon
     withKeys: 0,
     short: 0,
     unread: 0,
+    renewed: 0,
   };
   for (let from = 0; from < all.length; from += batchSize) {
     onProgress?.(`read ${formatNumber(from)} of ${formatCount(all.length, 'lease')}`);
     const leases = await readLeases(client.lease, all.slice(from, from + batchSize), 0, signal);
-    for (const { id, ttlSeconds, remainingSeconds, keyCount } of leases) {
-      if (keyCount === 0 && ttlSeconds >= longTtlSeconds) {
+    for (const lease of leases) {
+      const { id, ttlSeconds, remainingSeconds } = lease;
+      const reason = explainKeeping(lease, sparesRenewed);
+      if (reason === undefined) {
         found.leases.push({ id, latestEndMs: nowMs() + remainingSeconds * 1_000 + roundingMs });
         found.countByTtl.set(ttlSeconds, (found.countByTtl.get(ttlSeconds) ?? 0) + 1);
       } else {
-        found[explainKeeping(keyCount)] += 1;
+        found[reason] += 1;
       }
     }
   }
   return found;
 }
 
-const explainKeeping = (keyCount: number | undefined) =>
-  keyCount === undefined ? 'unread' : keyCount === 0 ? 'short' : 'withKeys';
+/** Returns undefined for a lease that is revoked. */
+function explainKeeping({ keyCount, ttlSeconds, remainingSeconds }: Lease, sparesRenewed: boolean) {
+  if (keyCount !== 0) {
+    return keyCount === undefined ? 'unread' : 'withKeys';
+  }
+  if (ttlSeconds < longTtlSeconds) {
+    return 'short';
+  }
+  // etcd's clients renew after a third of the TTL. Half leaves time for a late renewal.
+  return sparesRenewed && remainingSeconds >= ttlSeconds / 2 ? 'renewed' : undefined;
+}
 
 async function revokeAll(
   context: DraftContext,

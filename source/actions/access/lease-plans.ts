@@ -21,7 +21,7 @@ export async function draftLeaseChange(change: LeaseChange, context: DraftContex
     return draftGrant(change.ttlSeconds, context);
   }
   if (change.kind === 'revoke-leases') {
-    return draftKeylessRevocation(context);
+    return draftKeylessRevocation(change.sparesRenewed, context);
   }
   const lease = await readLease(context.client.lease, change.id, Number.POSITIVE_INFINITY, context.signal);
   if (lease === undefined) {

@@ -71,6 +71,7 @@ export const flagNames = [
   'ignore-value',
   'incident',
   'include-guessed',
+  'include-renewed',
   'initial-advertise-peer-urls',
   'initial-cluster',
   'initial-cluster-token',

@@ -63,6 +63,13 @@ const command = createActionCommand(
         description: 'revoke all leases that have no keys and a TTL of 5 minutes or more, in place of LEASE',
       },
       {
+        name: 'include-renewed',
+        type: 'boolean',
+        actions: ['revoke'],
+        description:
+          'with --without-keys and --yes, also revoke leases with half of their TTL or more left, which live clients may hold',
+      },
+      {
         name: 'bypass-kubernetes',
         type: 'boolean',
         actions: ['revoke'],
@@ -184,14 +191,19 @@ function grant(invocation: Invocation): Promise<number> {
 }
 
 function revoke(invocation: Invocation): Promise<number> {
-  const hasLease = invocation.operands.length > 0;
-  if (hasLease === invocation.flags.has('without-keys')) {
-    throw new UsageError('usage: etcdscope lease revoke LEASE, or etcdscope lease revoke --without-keys');
+  const { flags, operands } = invocation;
+  const hasLease = operands.length > 0;
+  if (hasLease === flags.has('without-keys') || (hasLease && flags.has('include-renewed'))) {
+    throw new UsageError(
+      'usage: etcdscope lease revoke LEASE, or etcdscope lease revoke --without-keys [--include-renewed]',
+    );
   }
   if (!hasLease) {
-    return runChange({ kind: 'revoke-leases' }, invocation);
+    // At a prompt, the operator can wait for the renewals of live clients.
+    const sparesRenewed = flags.has('yes') && !flags.has('include-renewed');
+    return runChange({ kind: 'revoke-leases', sparesRenewed }, invocation);
   }
-  const bypasses = invocation.flags.has('bypass-kubernetes');
+  const bypasses = flags.has('bypass-kubernetes');
   return runChange({ kind: 'revoke-lease', id: parseLease(invocation), bypasses }, invocation);
 }
 

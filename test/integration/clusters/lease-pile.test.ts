@@ -65,7 +65,7 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
       assert.match(await run(line), /3,000 leases.*--without-keys/su);
     }
     assert.match(await run('reclaim --dry-run'), /--without-keys --endpoints=/u);
-    await run('lease revoke --without-keys --yes');
+    await run('lease revoke --without-keys --include-renewed --yes');
     await run(`reclaim --snapshot ${directory}/before.db --yes`);
     await etcd.etcdctl('put', 'a', 'b');
   });

@@ -29,9 +29,9 @@ async function startWithLeases(t: TestContext, version: EtcdVersion) {
 }
 
 /** Returns the function that runs the plan's step. */
-async function plan(client: EtcdClient) {
+async function plan(client: EtcdClient, sparesRenewed = false) {
   const ports = { client, nowMs: Date.now, commandFlags: noCommandFlags, registryRoots: [] };
-  const planned = await prepareAccessChange(ports, { kind: 'revoke-leases' }, 'test');
+  const planned = await prepareAccessChange(ports, { kind: 'revoke-leases', sparesRenewed }, 'test');
   const [step] = planned.kind === 'plan' ? planned.plan.steps : [];
   assert.equal(step?.kind, 'revoke-leases');
   return (stopsEarly = false) => {
@@ -53,11 +53,20 @@ const cases: Readonly<
         env: { XDG_STATE_HOME: etcd.directory },
       });
     assert.match((await run('--without-keys', '--dry-run')).stdout, /99 leases.*a live client/su);
-    for (const words of [['--without-keys'], ['--yes'], ['2', '--without-keys', '--yes']]) {
+    for (const words of [
+      ['--without-keys'],
+      ['--yes'],
+      ['2', '--without-keys', '--yes'],
+      ['2', '--include-renewed', '--yes'],
+    ]) {
       assert.notEqual((await run(...words)).code, 0);
     }
     assert.equal((await listIds()).length, 100);
-    assert.equal((await run('--without-keys', '--yes')).code, 0);
+    const spared = await run('--without-keys', '--yes');
+    assert.deepEqual([spared.code, (await listIds()).length], [0, 100]);
+    const [, printed = ''] = /keeps 99 leases.* etcdscope (lease revoke .*)/u.exec(spared.stderr) ?? [];
+    const typed = await runProgram(printed.split(' '), { env: { XDG_STATE_HOME: etcd.directory } });
+    assert.equal(typed.code, 0, spared.stderr + typed.stderr);
     assert.deepEqual(await listIds(), [1]);
     assert.equal(JSON.parse((await run('--without-keys', '--yes', '--json')).stdout).outcome, 'needless');
     const audit = await readFile(`${etcd.directory}/etcdscope/audit.log`, 'utf8');
@@ -92,6 +101,24 @@ const cases: Readonly<
     await etcd.etcdctl('lease', 'keep-alive', '--once', '7');
     assert.match(renderPlain((await perform()).message), /kept 1 .*leader change/u);
     assert.deepEqual(await listIds(), [1, 7]);
+  },
+  async 'without a prompt, only a lease that has missed a renewal is revoked'({ client, listIds }, t) {
+    // Go's client renews a lease of an hour when 2,400 s are left. A real lease would need minutes to age.
+    const secondsLeft = new Map([
+      [2n, 2_395],
+      [3n, 1_700],
+    ]);
+    const { timeToLive } = client.lease;
+    t.mock.method(client.lease, 'timeToLive', async (request: { id: bigint }) => {
+      const response = await timeToLive(request);
+      return { ...response, ttl: secondsLeft.get(request.id) ?? response.ttl };
+    });
+    const before = await listIds();
+    await (await plan(client, true))();
+    assert.deepEqual(
+      await listIds(),
+      before.filter((id) => id !== 3),
+    );
   },
   async 'the short lease of a live session stays'({ client, listIds }) {
     await client.lease.grant({ id: 200n, ttl: 299 });

@@ -123,7 +123,7 @@ export const accessOperations: readonly Operation[] = [
   },
   {
     name: 'lease revoke --without-keys',
-    line: 'lease revoke --without-keys',
+    line: 'lease revoke --without-keys --include-renewed',
     async prepare(cell) {
       await grantLease(cell);
       for (const id of keylessLeases) {
