@@ -24,6 +24,11 @@ export const lockCommand: Command = {
   flags: [...lock.flags, ...sharedFlags],
   exitCodes: [
     { code: 0, meaning: 'the lock was released; with COMMAND, etcdscope exits with the code of COMMAND' },
+    {
+      code: 1,
+      meaning:
+        'an error, or the lock was lost; COMMAND and its children then get SIGTERM, and SIGKILL after 5 s',
+    },
   ],
   examples: { 'etcdscope lock /locks/backup --yes -- echo mine': 'run a command while holding the lock' },
   run: async (invocation) => {

@@ -3,6 +3,7 @@
  * and the key with the lowest create revision holds the lock, or leads.
  */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import {
   Compare,
@@ -77,6 +78,56 @@ export async function campaign(
   }
 }
 
+/** Notices the loss of a first place. */
+export interface HoldingGuard {
+  /** Aborts with a SessionExpiredError when the key is deleted, or the session expires. */
+  readonly lost: AbortSignal;
+  /** Stops watching, and reads the key a last time, because the watch may lag. Never rejects. */
+  close(): Promise<void>;
+}
+
+const retryMs = 1_000;
+
+/** A failed request is no loss: the session expires if etcd stays out of reach. */
+export function guardHolding({ client, expired }: Session, { key, response }: Holding): HoldingGuard {
+  const [deletion, closing] = [new AbortController(), new AbortController()];
+  const lost = AbortSignal.any([deletion.signal, expired]);
+  const signal = AbortSignal.any([lost, closing.signal]);
+
+  /** @returns the revision at which the key was read */
+  async function checkKey(until: AbortSignal): Promise<number> {
+    const { kvs, header } = await client.kv.range({ key }, { signal: until });
+    if (kvs[0]?.createRevision !== response.kvs[0]?.createRevision) {
+      deletion.abort(new SessionExpiredError());
+    }
+    return header?.revision ?? 0;
+  }
+
+  async function watchKey(): Promise<void> {
+    while (!signal.aborted) {
+      try {
+        const startRevision = startAt((await checkKey(signal)) + 1);
+        if ((await awaitEvent(client, { key, startRevision }, isDeletion, signal)) !== 0) {
+          deletion.abort(new SessionExpiredError());
+        }
+      } catch {
+        await sleep(retryMs, undefined, { signal }).catch(() => undefined);
+      }
+    }
+  }
+
+  void watchKey();
+  return {
+    lost,
+    async close() {
+      closing.abort();
+      await checkKey(lost).catch(() => undefined);
+    },
+  };
+}
+
+const isDeletion = ({ type }: Event): boolean => type === Event_EventType.DELETE;
+
 /** Yields the leader's key, and again when the leader or its value changes. Ends when `signal` aborts. */
 export async function* observe(
   client: EtcdClient,
@@ -147,7 +198,7 @@ async function awaitDeletions(
       onWait((first.kvs[0] ?? kvs[0]).key);
     }
     const watched = { key: kvs[0].key, startRevision: startAt((header?.revision ?? 0) + 1) };
-    if ((await awaitEvent(client, watched, ({ type }) => type === Event_EventType.DELETE, signal)) === 0) {
+    if ((await awaitEvent(client, watched, isDeletion, signal)) === 0) {
       return false;
     }
   }

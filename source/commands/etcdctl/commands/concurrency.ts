@@ -1,29 +1,39 @@
 import { once } from 'node:events';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { describeDiscontinuity } from '../../../etcd/client/continuity/discontinuity.js';
-import { campaign, type Holding, observe } from '../../../etcd/concurrency/queue.js';
-import { openSession, SessionExpiredError } from '../../../etcd/concurrency/session.js';
+import { campaign, guardHolding, type Holding, observe } from '../../../etcd/concurrency/queue.js';
+import { openSession, type Session, SessionExpiredError } from '../../../etcd/concurrency/session.js';
 import { argumentBytes } from '../../shared/argument-bytes.js';
 import type { Context } from '../context.js';
 import { badArguments, ExitError, exitCodes, generalError } from '../exit-error.js';
 import { runChild } from '../run-child.js';
+
+const lossReasons = 'its key was deleted, or its lease was revoked or could not be renewed in time';
+
+/** The drop-in is given no connection. */
+const isDropIn = ({ connection }: Context): boolean => connection === undefined;
 
 export async function lock(context: Context): Promise<void> {
   const [name, ...command] = context.operands;
   if (name === undefined) {
     throw badArguments('lock takes a lock name argument and an optional command to execute');
   }
-  const place = { name, value: '', ttl: context.flags.int('ttl'), expiry: 'session expired' };
+  const stopped = command.length === 0 ? '' : ' The command is stopped: check how far it got.';
+  const expiry = isDropIn(context)
+    ? 'session expired'
+    : `the lock ${safeText(name)} is lost, and another client may hold it: ${lossReasons}.${stopped} To outlast a longer outage of etcd, raise --ttl`;
+  const place = { name, value: '', ttl: context.flags.int('ttl'), expiry };
   await holdFirstPlace(
     context,
     place,
     command.length === 0
       ? undefined
-      : ({ key, revision }) =>
+      : ({ key, revision }, lost) =>
           runChild(
             command,
             { ETCD_LOCK_KEY: Buffer.from(key).toString(), ETCD_LOCK_REV: String(revision) },
             context.io,
+            lost,
           ),
   );
 }
@@ -39,7 +49,10 @@ export async function elect(context: Context): Promise<void> {
     );
   }
   if (value !== undefined) {
-    return holdFirstPlace(context, { name, value, ttl: 0, expiry: 'elect: session expired' });
+    const expiry = isDropIn(context)
+      ? 'elect: session expired'
+      : `this candidate has lost its place in ${safeText(name)}, and another client may lead: ${lossReasons}. Campaign again`;
+    return holdFirstPlace(context, { name, value, ttl: 0, expiry });
   }
   const cluster = await connectWithWarnings(context);
   const key = argumentBytes(`${name}/`);
@@ -66,7 +79,7 @@ interface Place {
   readonly value: string;
   /** Seconds; 0 for the default. */
   readonly ttl: number;
-  /** etcdctl's message for a lost session. */
+  /** The message for a lost session. */
   readonly expiry: string;
 }
 
@@ -74,7 +87,7 @@ interface Place {
 async function holdFirstPlace(
   context: Context,
   place: Place,
-  work?: (holding: Holding) => Promise<void>,
+  work?: (holding: Holding, lost?: AbortSignal) => Promise<void>,
 ): Promise<void> {
   const { signal } = context.io;
   const cluster = await connectWithWarnings(context);
@@ -96,23 +109,45 @@ async function holdFirstPlace(
       argumentBytes(place.name),
       argumentBytes(place.value),
       signal,
-      // The drop-in, which is given no connection, waits silently as etcdctl does.
-      context.connection === undefined ? undefined : nameHolder,
+      // etcdctl waits silently.
+      isDropIn(context) ? undefined : nameHolder,
     ).catch(failWaiting);
     await cluster.record('done', { key: keyText(holding.key) }, holding.response.header?.clusterId ?? 0n);
     if (work !== undefined) {
-      return await work(holding);
+      return await whileHolding(context, session, holding, (lost) => work(holding, lost));
     }
-    await context.print(context.printer.get(holding.response));
-    const ended = AbortSignal.any([signal, session.expired]);
-    if (!ended.aborted) {
-      await once(ended, 'abort');
-    }
-    session.expired.throwIfAborted();
+    await whileHolding(context, session, holding, async (lost = session.expired) => {
+      await context.print(context.printer.get(holding.response));
+      const ended = AbortSignal.any([signal, lost]);
+      if (!ended.aborted) {
+        await once(ended, 'abort');
+      }
+      lost.throwIfAborted();
+    });
     await holding.release();
   } catch (error) {
     throw error instanceof SessionExpiredError ? generalError(place.expiry) : error;
   } finally {
     await session.close();
   }
+}
+
+/**
+ * etcdctl does not watch its key, so the drop-in's work gets no signal.
+ * @throws SessionExpiredError if the place was lost, whatever the result of the work is
+ */
+async function whileHolding(
+  context: Context,
+  session: Session,
+  holding: Holding,
+  work: (lost?: AbortSignal) => Promise<void>,
+): Promise<void> {
+  if (isDropIn(context)) {
+    return work();
+  }
+  const guard = guardHolding(session, holding);
+  await work(guard.lost).finally(async () => {
+    await guard.close();
+    guard.lost.throwIfAborted();
+  });
 }
