@@ -15,8 +15,8 @@ import { hasNoWrites } from '../../../triage/evidence/data-directories/own-data.
 import {
   describeData,
   findDownMember,
-  isRemoved,
   listRejoinFlags,
+  mayBeRetired,
   needsClusterData,
 } from '../../../triage/evidence/host/down-member.js';
 import {
@@ -223,8 +223,8 @@ export async function listJoinSteps(context: RemedyContext, etcd: HostEtcd): Pro
     'rejoin',
     ...(joinUrl === undefined ? listRejoinFlags(findDownMember(evidence)) : [joinUrl, '--accept-loss']),
   ];
-  const mayBeRetired = joinUrl === undefined && isRemoved(findDownMember(evidence));
-  const effects = mayBeRetired ? ([{ kind: 'readmits-member' }] as const) : undefined;
+  const isDoubtful = joinUrl === undefined && mayBeRetired(findDownMember(evidence));
+  const effects = isDoubtful ? ([{ kind: 'readmits-member' }] as const) : undefined;
   const until = { kind: 'member-responds' } as const;
   const { before, after } =
     joinUrl === undefined

@@ -75,9 +75,13 @@ export const needsClusterData = (down: DownMember | undefined): boolean =>
     (cause) => needsReplacementData(cause) || (cause.id === 'member-list' && down.data === 'empty'),
   ) === true;
 
+/** True if the cluster does not list the member. Without data, a retired member looks like a new member. */
+export const mayBeRetired = (down: DownMember | undefined): boolean =>
+  down !== undefined && down.member === undefined;
+
 /** True if the cluster has removed the member, and nobody has added it again. */
 export const isRemoved = (down: DownMember | undefined): boolean =>
-  down?.member === undefined && down?.data === 'unlisted';
+  mayBeRetired(down) && down?.data === 'unlisted';
 
 export const isDamaged = (down: DownMember | undefined): boolean =>
   down?.causes.some(({ concerns }) => concerns === 'data') === true;

@@ -34,8 +34,8 @@ import {
   findDownMember,
   hasCompetingCluster,
   isListComplete,
-  isRemoved,
   listRejoinFlags,
+  mayBeRetired,
   nameOf,
 } from '../../evidence/host/down-member.js';
 import {
@@ -189,11 +189,11 @@ export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advi
   if (isNewcomer(evidence, down)) {
     return suggestJoin(evidence, down, '', []);
   }
-  if (isRemoved(down)) {
-    const retire = message`if ${nameOf(down)} was retired, disable ${nameOwn(evidence, 'etcd')} on this host: ${describeRetirement(down.etcd)}. Otherwise ${caution}`;
+  const lead = down.data === 'empty' ? `${describeEmpty(down)}. If the data is lost, ` : caution;
+  if (mayBeRetired(down) && down.data !== 'other-cluster') {
+    const retire = message`if ${nameOf(down)} was retired, disable ${nameOwn(evidence, 'etcd')} on this host: ${describeRetirement(down.etcd)}. Otherwise ${lead}`;
     return suggestJoin(evidence, down, retire, listRejoinFlags(down));
   }
-  const lead = down.data === 'empty' ? `${describeEmpty(down)}. If the data is lost, ` : caution;
   return suggestJoin(evidence, down, lead, listRejoinFlags(down));
 }
 

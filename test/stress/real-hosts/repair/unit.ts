@@ -129,6 +129,19 @@ export const unitCases: readonly RepairCase[] = [
   ),
 
   onThreeUnits(
+    'units-retired-member',
+    'a retired host without data joins again only after a doubt',
+    async ({ lab, first, second, repair }) => {
+      await write(first, 'first');
+      await eventuallySucceeds('m2 is removed', () => first.run('sudo etcdscope member remove m2 --yes'));
+      await second.runAsRoot(`systemctl disable --now etcd; rm -r ${unitData}/member`);
+      assert.match(await assertDoubted(second), /retired/u);
+      await repair(second, `--confirm ${second.name}`);
+      await checkMembers(lab, 'first');
+    },
+  ),
+
+  onThreeUnits(
     'units-restore',
     '--from takes the cluster back, with one command on each host',
     async ({ lab, first, second, third, repair }) => {

@@ -357,6 +357,13 @@ test('a removed member joins again only after a doubt, unless the operator has n
     [await isDoubted(removed), await isDoubted(removed, toSecond), await isDoubted(damaged)],
     [true, false, false],
   );
-  const advice = judgeCluster(removed).map(({ next }) => stepsText(next));
-  assert.match(advice.join(), /retired.*systemctl disable --now etcd.*Otherwise .*join/su);
+  const wipe = (evidence: ClusterEvidence) => ({
+    ...evidence,
+    installations: evidence.installations?.map((local) => ({ ...local, stored: observed(undefined) })),
+  });
+  assert.deepEqual([await isDoubted(wipe(removed)), await isDoubted(wipe(damaged))], [true, false]);
+  for (const evidence of [removed, wipe(removed)]) {
+    const advice = judgeCluster(evidence).map(({ next }) => stepsText(next));
+    assert.match(advice.join(), /retired.*systemctl disable --now etcd.*Otherwise .*join/su);
+  }
 });

@@ -8,6 +8,6 @@ import type { HostContext } from './context.js';
 export const checkReadmission = ({ etcd }: HostContext): readonly PlanCheck[] => [
   doubtCheck(
     'retired-member',
-    message`this member was removed, and nothing shows whether that was on purpose. If it was retired, do not join it again, but disable etcd on this host: ${describeRetirement(etcd)}`,
+    message`the cluster does not list this member, so it may have been removed on purpose. If it was retired, do not join it, but disable etcd on this host: ${describeRetirement(etcd)}`,
   ),
 ];
