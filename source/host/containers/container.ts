@@ -25,6 +25,12 @@ export interface ComposeService {
   readonly service: string;
   /** The Compose files, on the host where Compose ran. Empty if the labels lack them. */
   readonly files: readonly string[];
+  /** The directory of relative paths. Empty if the labels lack it. */
+  readonly directory: string;
+  /** The files of `--env-file`. */
+  readonly environmentFiles: readonly string[];
+  /** Set once the files were read, and take no value from a variable or from another Compose file. */
+  readonly isSelfContained?: boolean;
 }
 
 /** The facts about a container that can change while its name stays. They have no secrets. */

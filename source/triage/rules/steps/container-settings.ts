@@ -2,12 +2,12 @@
 
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { findComposeCommand } from '../../../etcd/distributions/compose-command.js';
+import { describeMountCheck, findComposeCommand } from '../../../etcd/distributions/compose-command.js';
 import { type HostEtcd, hasLastingData } from '../../../etcd/distributions/installation.js';
 import { listStartCommands } from '../../../etcd/distributions/printed-steps.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { nameRunner } from '../../../etcd/distributions/runner-name.js';
-import { isSetting, listParts, mapCommands } from '../../../messages/message.js';
+import { isSetting, listParts, mapCommands, message, type Text } from '../../../messages/message.js';
 import { renderPlain } from '../../../messages/render.js';
 import type { TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
@@ -71,7 +71,7 @@ function changesSetting({ next, cause: id }: Finding, view: ClusterEvidence): bo
   );
 }
 
-function describePlaces(containers: readonly HostEtcd[]): string {
+function describePlaces(containers: readonly HostEtcd[]): Text {
   const byFiles = Map.groupBy(
     containers.flatMap(({ container }) => container?.compose ?? []),
     ({ files, project }) => formatList(files) || `the Compose project ${project}`,
@@ -85,5 +85,8 @@ function describePlaces(containers: readonly HostEtcd[]): string {
   const loss = containers.every(hasLastingData)
     ? ''
     : '. Data that is in no volume is lost then, so copy it out first';
-  return `${edit}${names} must be created again, with the same volumes${containers.length > 1 ? ' and one at a time' : ''}, because a restart keeps the old settings${loss}`;
+  const creation = `${edit}${names} must be created again, with the same volumes${containers.length > 1 ? ' and one at a time' : ''}, because a restart keeps the old settings${loss}`;
+  return containers
+    .flatMap((etcd) => describeMountCheck(etcd) ?? [])
+    .reduce<Text>((text, check) => message`${text}. ${check}`, creation);
 }

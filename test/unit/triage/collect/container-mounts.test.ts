@@ -4,6 +4,10 @@ import assert from 'node:assert/strict';
 import { chmod, mkdir } from 'node:fs/promises';
 import type { TestContext } from 'node:test';
 import { listLocalMembers } from '../../../../source/etcd/connect/discovery/running/local-clusters.js';
+import {
+  describeMountCheck,
+  findComposeCommand,
+} from '../../../../source/etcd/distributions/compose-command.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { findValue } from '../../../../source/host/probe-result.js';
 import { renderPlain } from '../../../../source/messages/render.js';
@@ -96,4 +100,43 @@ test('each unreadable certificate file behind a start script is named once, with
     paths.map((path) => `chown 61001 ${path}`),
   );
   assert.ok(causes.every(({ needsWitness }) => needsWitness));
+});
+
+test('Compose creates a container at once only if no variable can choose another data directory', async (t) => {
+  const advise = async (volume: string | undefined, labels = {}) => {
+    const { root, write } = await tree(t);
+    const Labels = {
+      'com.docker.compose.project': 'app',
+      'com.docker.compose.service': 'etcd',
+      'com.docker.compose.project.config_files': '/srv/app/compose.yaml',
+      'com.docker.compose.project.working_dir': '/srv/app',
+      ...labels,
+    };
+    const MountPoints = { '/etcd': { Source: '/srv/disk/etcd' } };
+    await write({
+      ...describeDocker('etcd', ['--data-dir=/etcd'], { Config: { Image: 'etcd', Labels }, MountPoints }),
+      ...(volume && { '/srv/app/compose.yaml': `services:\n  etcd:\n    volumes:\n      - ${volume}\n` }),
+      '/srv/disk/etcd/.keep': '',
+      '/proc/1/stat': '',
+    });
+    const [etcd = assert.fail()] = await listLocalMembers(machineHostFiles(root));
+    return [findComposeCommand(etcd), describeMountCheck(etcd)].map((text) => text && renderPlain(text));
+  };
+  const compose = 'docker compose -p app -f /srv/app/compose.yaml';
+  assert.deepEqual(await advise('/srv/disk/etcd:/etcd\n    # $OLD\n    command: echo $$HOME'), [
+    `${compose} up -d --no-deps etcd`,
+    undefined,
+  ]);
+  assert.deepEqual(await advise('./etcd:/etcd', { 'com.docker.compose.project.working_dir': '/srv/disk' }), [
+    `${compose} --project-directory /srv/disk up -d --no-deps etcd`,
+    undefined,
+  ]);
+  // The shell overrides the files of --env-file, and sudo changes the home directory.
+  const environment = { 'com.docker.compose.project.environment_file': '/srv/a.env,/srv/b.env' };
+  for (const volume of ['$DATA/etcd:/etcd', `\${DATA:-.}/etcd:/etcd`, '~/etcd:/etcd', undefined]) {
+    const [command, check = ''] = await advise(volume, environment);
+    assert.equal(command, undefined);
+    const config = `${compose} --env-file /srv/a.env --env-file /srv/b.env config etcd`;
+    assert.ok(check.includes(config) && check.includes('/srv/disk/etcd'), check);
+  }
 });

@@ -84,7 +84,7 @@ test('two Compose projects with the same peer URLs and cluster id are remembered
   connect(2);
   assert.equal((await clusters.find(cluster(1)))?.revision, 5_000);
   const etcd = containerOf(2, 'running');
-  const compose = { project: 'later', service: 'm2', files: [] };
+  const compose = { project: 'later', service: 'm2', files: [], directory: '', environmentFiles: [] };
   setMemoryScope([{ ...etcd, container: { ...(etcd.container ?? assert.fail()), compose } }]);
   assert.equal(await clusters.find(cluster(1)), undefined, 'another project has a container of that name');
 });

@@ -1,5 +1,6 @@
 import { safeText } from '../../../../base/text/safe-text.js';
 import { isImageOf } from '../../../../host/container-run.js';
+import { readComposeFiles } from '../../../../host/containers/compose.js';
 import type { Container, ContainerFacts } from '../../../../host/containers/container.js';
 import { findContainerUnit } from '../../../../host/containers/container-unit.js';
 import {
@@ -77,7 +78,8 @@ async function addFacts(
 }
 
 async function readFacts(host: HostFiles, container: Container): Promise<ContainerFacts> {
-  const { id, pid, restartPolicy, restartCount, compose, uid, hasHostNetwork } = container;
+  const { id, pid, restartPolicy, restartCount, uid, hasHostNetwork } = container;
+  const compose = container.compose && (await readComposeFiles(host, container.compose));
   // A start script may run long before it starts etcd.
   const hasProcess = (await readText(host, `/proc/${pid}/cgroup`)).includes(id);
   const unit = await findContainerUnit(host, container, hasProcess);

@@ -617,7 +617,14 @@ test("Podman's SQLite database has the networks, the policy and the labels of po
     restartCount: 4,
     hasOwnNetwork: true,
     uid: 1001,
-    compose: { project: 'shop', service: 'etcd3', files: ['/srv/shop/compose.yaml'] },
+    compose: {
+      project: 'shop',
+      service: 'etcd3',
+      files: ['/srv/shop/compose.yaml'],
+      directory: '/srv/shop',
+      environmentFiles: [],
+      isSelfContained: false,
+    },
     unit: undefined,
   });
 });
