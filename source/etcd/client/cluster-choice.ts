@@ -126,10 +126,11 @@ export class ClusterChoice {
 
   /** URLs of other members, from the chosen cluster's member list and from this host's files. */
   get otherUrls(): readonly Endpoint[] {
-    return this.#urlsToAsk(
-      [{ members: this.#members }],
-      [...this.#parts.otherMembers, ...(this.#known?.clientUrls ?? [])],
-    );
+    // The only member has no stand-in. If it is a clone, its advertised URL leads to the original.
+    return this.#urlsToAsk(this.#members.length > 1 ? [{ members: this.#members }] : [], [
+      ...this.#parts.otherMembers,
+      ...(this.#known?.clientUrls ?? []),
+    ]);
   }
 
   close(): void {

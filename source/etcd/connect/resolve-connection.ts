@@ -31,6 +31,7 @@ import type { CertificateFiles } from './discovery/disk-certificates.js';
 import { mayHaveLocalPeers } from './discovery/local-peers.js';
 import { findMemberOfFiles } from './discovery/place-list.js';
 import { resolveMemberNames } from './discovery/places/api-server.js';
+import { preferLoopback } from './discovery/prefer-loopback.js';
 import type { ChosenInstance } from './discovery/running/connect-cluster.js';
 import type { InstanceSearch } from './discovery/running/search.js';
 import { parseEndpointUrl } from './endpoint.js';
@@ -249,12 +250,13 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
     throw new ConnectionError(`${findChosenKey()} is gone, or its settings give no connection`);
   }
   if (discovery.found !== undefined) {
+    const own = await preferLoopback(discovery.found, discovery.etcd, host);
     return {
       ...found,
       ownMember: discovery.etcd,
       sqlStore: discovery.sqlStore,
-      ...((await avoidTakenAddress(discovery.found, discovery.etcd, host, inputs)) ??
-        (await resolveEndpoints(discovery.found, discovery, registry, inputs))),
+      ...((await avoidTakenAddress(own, discovery.etcd, host, inputs)) ??
+        (await resolveEndpoints(own, discovery, registry, inputs))),
     };
   }
   const wantsTls = isGiven('cacert', 'cert', 'insecure-skip-tls-verify', 'tls-server-name');

@@ -21,7 +21,7 @@ export async function isOfOtherHost(url: string, etcd: HostEtcd, host: HostFiles
   );
 }
 
-const isSeenRunning = async ({ dataDirectory }: HostEtcd, host: HostFiles): Promise<boolean> =>
+export const isSeenRunning = async ({ dataDirectory }: HostEtcd, host: HostFiles): Promise<boolean> =>
   dataDirectory !== undefined &&
   host
     .actualPath(`${dataDirectory}/member/snap/db`)

@@ -21,10 +21,12 @@ import {
   isInconclusive,
   isListedAsNew,
   mayBeHealthy,
+  twinReason,
 } from '../../evidence/cluster/responding-members.js';
 import { addPeerContact } from '../peers/peer-contact.js';
 import { createTimeoutSignal, type ProbePorts, requestStatus } from '../requests.js';
 import { findRevisionConflict } from './compare-data.js';
+import { hasTwin } from './find-twin.js';
 import { listMembers, proxiedList, recallMembers } from './member-list.js';
 import { buildOtherClusterResult, dropForeignStatus, findOtherClusters } from './other-clusters.js';
 import { callOptions, type EndpointResult, type ProbeContext, retryOnOthers } from './probe-context.js';
@@ -180,7 +182,36 @@ async function probeAllMembers(
   const members = listed.map((member) =>
     probeMember(context, member, pending, clusterId, advertisesLoopback(member, listed)),
   );
-  return { asked: await Promise.all(members), results: await Promise.all(pending) };
+  const [asked, results] = [await Promise.all(members), await Promise.all(pending)];
+  const responded = asked.map(({ member }) => member);
+  if (!(await hasTwin(context, responded, results))) {
+    return { asked, results };
+  }
+  // The URLs of the other members may lead to the twin too.
+  const named = listed.map((member) =>
+    probeAtEndpoints(context, member, pending, clusterId, listed.length === 1),
+  );
+  return { asked: await Promise.all(named), results };
+}
+
+/** Asks a member only at the configured endpoints. Each of them stands for a member that is alone. */
+async function probeAtEndpoints(
+  context: ProbeContext,
+  listed: KnownMember,
+  pending: readonly Promise<EndpointResult>[],
+  clusterId: bigint | undefined,
+  isAlone: boolean,
+): Promise<ProbedMember> {
+  const { endpoints } = context.client;
+  const clientUrls = listed.clientUrls.filter((url) => endpoints.includes(normalizeUrl(url)));
+  const probed = await probeMember(context, { ...listed, clientUrls }, pending, clusterId, false);
+  const member = { ...probed.member, clientUrls: listed.clientUrls, hasTwin: true } as const;
+  if (member.endpoint !== undefined || listed.clientUrls.length === 0) {
+    return { ...probed, member };
+  }
+  const failed = isAlone ? (await Promise.all(pending)).find(({ status }) => !status.known) : undefined;
+  const status = buildProbeFailure('out-of-reach', `its advertised URL is not used, because ${twinReason}`);
+  return { ...probed, member: { ...member, status, ...failed } };
 }
 
 /**

@@ -373,6 +373,8 @@ export interface MemberEvidence {
   readonly isAdvertisedSilent?: true;
   /** Set if its advertised URL was not probed, because the password must not go there. */
   readonly isWithheld?: true;
+  /** Set if its advertised URL is not used, because another cluster with the same ids responds at the advertised URLs. */
+  readonly hasTwin?: true;
   /** Set if `endpoint` has no TLS, unlike the operator's connection. It is asked about itself, and never for data. */
   readonly isOutsideTls?: true;
   readonly status: ProbeResult<MemberStatus>;

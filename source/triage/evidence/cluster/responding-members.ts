@@ -197,19 +197,31 @@ export const formatAddresses = (members: readonly MemberEvidence[]): string =>
   );
 
 const withheldReason = 'the login may leave a tunnel only over verified TLS';
+export const twinReason =
+  'the advertised URLs lead to another etcd with the same ids, such as the original of a cloned machine';
+
+function explainUnusedUrl({ isWithheld, hasTwin }: MemberEvidence): string | undefined {
+  if (hasTwin === true) {
+    return twinReason;
+  }
+  return isWithheld === true ? withheldReason : undefined;
+}
 
 /** Says why this host has no status of these members. The text has no full stop. */
 export function describeOutOfReach(members: readonly MemberEvidence[]): string {
-  return members.some(({ isWithheld }) => isWithheld)
-    ? `${formatAddresses(members)} ${members.length === 1 ? 'is' : 'are'} not probed, because ${withheldReason}`
+  const reason = members.map(explainUnusedUrl).find(Boolean);
+  return reason !== undefined
+    ? `${formatAddresses(members)} ${members.length === 1 ? 'is' : 'are'} not probed, because ${reason}`
     : `this host cannot reach ${formatAddresses(members)}`;
 }
 
 /** Says why a member responds only at another URL than it advertises. */
-export const describeDetour = ({ isWithheld }: MemberEvidence): string =>
-  isWithheld === true
-    ? `its advertised URL is not probed, because ${withheldReason}`
-    : 'its advertised URL cannot be reached from here';
+export function describeDetour(member: MemberEvidence): string {
+  const reason = explainUnusedUrl(member);
+  return reason === undefined
+    ? 'its advertised URL cannot be reached from here'
+    : `its advertised URL is not probed, because ${reason}`;
+}
 
 /**
  * The reason why one of these members does not serve this client although it may run: the network, TLS, or the user.

@@ -1,0 +1,112 @@
+/** A cloned machine has the ids of the original, and still advertises the original's address. */
+
+import assert from 'node:assert/strict';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { createAuthority } from '../../support/etcd/certificates.js';
+import { findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { eventuallySucceeds } from '../../support/eventually.js';
+import { createHosts, type NamespaceHost } from './namespace-hosts.js';
+
+const listSettings = (scheme: string) => ({
+  NAME: 'm1',
+  DATA_DIR: '/var/lib/etcd',
+  LISTEN_PEER_URLS: 'http://0.0.0.0:2380',
+  LISTEN_CLIENT_URLS: `${scheme}://0.0.0.0:2379`,
+  INITIAL_ADVERTISE_PEER_URLS: 'http://10.9.0.1:2380',
+  ADVERTISE_CLIENT_URLS: `${scheme}://10.9.0.1:2379`,
+  INITIAL_CLUSTER: 'm1=http://10.9.0.1:2380',
+});
+
+async function startMember(host: NamespaceHost, settings: Readonly<Record<string, string>>, name: string) {
+  await mkdir(join(host.root, 'etc/systemd/system'), { recursive: true });
+  await writeFile(
+    join(host.root, 'etc/systemd/system/etcd.service'),
+    `[Service]\nEnvironmentFile=/etc/etcd.conf\nExecStart=${findEtcd('3.6')?.etcd}\n`,
+  );
+  const lines = Object.entries(settings).map(([setting, value]) => `ETCD_${setting}=${value}\n`);
+  await writeFile(join(host.root, 'etc/etcd.conf'), lines.join(''));
+  const member = host.start('set -a; . /etc/etcd.conf; exec etcd');
+  const tls = 'CERT_FILE' in settings ? '--endpoints https://127.0.0.1:2379 --insecure-skip-tls-verify' : '';
+  await eventuallySucceeds(`the ${name} takes a write`, () => host.run(`etcdctl ${tls} put who ${name}`));
+  return member;
+}
+
+/** etcd derives the ids from the settings. Both members have the same revision and Raft index too. */
+async function startBoth(t: TestContext, settings: Readonly<Record<string, string>>) {
+  const [first = assert.fail(), clone = assert.fail(), laptop = assert.fail()] = await createHosts(t, 3);
+  const [ofOriginal, ofClone] = await Promise.all([
+    startMember(first, settings, 'original'),
+    startMember(clone, settings, 'clone'),
+  ]);
+  return { clone, laptop, ofOriginal, ofClone };
+}
+
+const backUp = (host: NamespaceHost, flags = ''): Promise<string> =>
+  host.run(
+    `dir=$(mktemp -d -p .); etcdscope snapshot save --dir $dir ${flags} && etcdscope get --file $dir/*.db who`,
+  );
+
+test('commands for a clone leave the original alone', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { clone, laptop, ofOriginal, ofClone } = await startBoth(t, listSettings('http'));
+  for (const [host, flags] of [
+    [clone, ''],
+    [laptop, '--endpoints 10.9.0.2:2379'],
+  ] as const) {
+    assert.match(await backUp(host, flags), /^clone$/mu);
+    await host.run(`etcdscope defrag --yes ${flags}`);
+  }
+  assert.match(ofClone.output(), /sending database snapshot.*defragmenting/su);
+
+  await clone.run('for n in 1 2 3; do etcdctl put later $n; done');
+  const { output } = await clone.start('etcdscope triage --all').ended;
+  assert.match(output, /another\s+etcd\s+with\s+the\s+same\s+ids/u);
+  assert.doesNotMatch(output, /torn-wal/u);
+
+  await ofClone.kill();
+  for (const command of [
+    'snapshot save --dir .',
+    'defrag --yes',
+    'put who clone --yes',
+    'compact 2 --yes',
+    'triage',
+  ]) {
+    const ended = await clone.start(`etcdscope ${command}`).ended;
+    assert.notEqual(ended.code, 0, ended.output);
+  }
+  assert.doesNotMatch(ofOriginal.output(), /defragmenting|sending database snapshot/u);
+});
+
+test("a clone whose certificate has only the original's address is reached on loopback", async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const authority = await createAuthority();
+  t.after(authority.remove);
+  const { certificateFile, keyFile } = await authority.issue({ commonName: 'etcd', hosts: ['10.9.0.1'] });
+  const { clone } = await startBoth(t, {
+    ...listSettings('https'),
+    CERT_FILE: certificateFile,
+    KEY_FILE: keyFile,
+    PEER_TRUSTED_CA_FILE: authority.certificateFile,
+  });
+  assert.match(await clone.run('etcdscope get who'), /^clone$/mu);
+  assert.match(await backUp(clone), /^clone$/mu);
+});
+
+test('behind NAT, the advertised URL stays in use', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const [host = assert.fail(), laptop = assert.fail()] = await createHosts(t, 2);
+  await host.run('ip addr add 10.9.0.51/24 dev eth0');
+  await startMember(host, listSettings('http'), 'original');
+  assert.match(
+    await laptop.run('etcdscope status --endpoints 10.9.0.51:2379'),
+    /m1 +http:\/\/10\.9\.0\.1:2379/u,
+  );
+});
