@@ -54,7 +54,7 @@ export function findGoneRows(shown: KeyTree, current: KeyTree, cursor: ChildName
     };
     const draft = new ChildrenDraft({ ...directory, isOutdated: false }, tree.separator);
     draft.set(child.name, child.leaf, child.directory ?? draft.find(child.name)?.directory);
-    tree = withDirectory(tree, withChildren(directory, draft));
+    tree = withDirectory(tree, { ...withChildren(directory, draft), goneName: child.name });
   }
   return tree === current ? undefined : { lineage, tree };
 }

@@ -62,15 +62,16 @@ const queues = new WeakMap<Children, LockQueue | undefined>();
 
 /** The place of a key in a lock or election. Undefined unless the whole directory is known, and is a lock. */
 export function findCandidate(
-  { children, reading, isOutdated }: Directory,
+  { children, goneName, reading, isOutdated }: Directory,
   key: ByteString,
 ): Candidate | undefined {
   if (reading.kind !== 'done' || isOutdated || children.length > candidatesMax) {
     return undefined;
   }
   if (!queues.has(children)) {
-    const keys = [...children].flatMap(({ leaf, directory }) => (directory === undefined && leaf) || []);
-    queues.set(children, keys.length === children.length ? buildLockQueue(keys) : undefined);
+    const existing = [...children].filter(({ name }) => name !== goneName);
+    const keys = existing.flatMap(({ leaf, directory }) => (directory === undefined && leaf) || []);
+    queues.set(children, keys.length === existing.length ? buildLockQueue(keys) : undefined);
   }
   return queues.get(children)?.get(key);
 }

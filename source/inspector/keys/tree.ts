@@ -41,6 +41,8 @@ export interface Directory {
   readonly isOpen: boolean;
   /** In order of their names. */
   readonly children: Children;
+  /** A child that is gone, but is still shown. Only the tree of `GoneRows` has such a child. */
+  readonly goneName?: ByteString;
   /** Number of children that are keys. */
   readonly leaves: number;
   readonly reading: DirectoryRead;
