@@ -502,7 +502,17 @@ export const keyShapes: readonly Shape[] = [
       ['changes[].after', 'object', 'the newer state', 'not `removed`'],
       ...versionFields('changes[].after.'),
       ['changes[].lines', 'prose[]', 'the difference as text', 'values of two sources were compared'],
-      ['unchanged', 'number', 'number of unchanged keys'],
+      [
+        'changes[].mayBeEqual',
+        'boolean',
+        'true: the key was written, but the values were not compared',
+        'the write-ahead log lacks a value',
+      ],
+      [
+        'unchanged',
+        'number',
+        'number of unchanged keys, also if they were written again with the same value',
+      ],
       ['complete', 'boolean', 'false if `--limit` ended the comparison, or the write-ahead log lacks keys'],
       historyField,
     ],

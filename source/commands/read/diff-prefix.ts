@@ -34,6 +34,7 @@ import { createPrinter } from '../shared/output/printer.js';
 import { showsManagedFields } from '../shared/output/stored-value.js';
 import { write } from '../shared/output/write.js';
 import type { CommandPast } from '../shared/past.js';
+import { dropRewrites, type JudgedChange } from './diff-rewrites.js';
 
 /** One of the two states that are compared. */
 export interface DiffSide {
@@ -49,7 +50,7 @@ export interface DiffSide {
 export interface DiffSides {
   readonly from: DiffSide;
   readonly to: DiffSide;
-  /** True if the sides are two files, or a file and a cluster. Then values decide, because revisions do not. */
+  /** True if the sides are two files, or a file and a cluster. Then all values are read, because revisions show nothing. */
   readonly areApart: boolean;
 }
 
@@ -77,24 +78,29 @@ export async function diffPrefix(
   );
   const keysMax = limit > 0 ? limit : Number.POSITIVE_INFINITY;
   const showsSecrets = flags.has('show-secrets');
-  const list = await createPrinter({ flags, io }).beginList<KeyChange>({
+  const list = await createPrinter({ flags, io }).beginList<JudgedChange>({
     name: 'changes',
     head: { ...bytesField('prefix', prefix), ...sides },
     json: (change) => changeJson(change, showsSecrets),
     text: (change) => changeLine(change, flags),
   });
-  const tally = { added: 0, removed: 0, changed: 0 };
-  const next = () => diff.next(keysMax, io.signal);
-  for (let change = await next(); change !== undefined; change = await next()) {
-    if (await isProven(change, { from, to }, areApart, io.signal)) {
-      tally[classifyChange(change)] += 1;
-      await list.add([change]);
+  const tally = { added: 0, removed: 0, changed: 0, unchanged: 0 };
+  const next = () => readPage(diff, keysMax, io.signal);
+  for (let page = await next(); page.length > 0; page = await next()) {
+    const changes = areApart ? page : await dropRewrites(page, sides, { reads, signal: io.signal });
+    tally.unchanged += page.length - changes.length;
+    for (const change of changes) {
+      if (await isProven(change, { from, to }, areApart, io.signal)) {
+        tally[classifyChange(change)] += 1;
+        await list.add([change]);
+      }
     }
   }
+  tally.unchanged += diff.unchanged;
   const isWhole = diff.isDone;
   const complete = isWhole && from.past.gaps.isEmpty && to.past.gaps.isEmpty;
   await list.end({
-    tail: { unchanged: diff.unchanged, complete, ...(await readHistoryFields(from, to)) },
+    tail: { unchanged: tally.unchanged, complete, ...(await readHistoryFields(from, to)) },
   });
   await write(io.stderr, summaryText(diff, sides, tally, io.now() - startMs));
   const isDifferent = tally.added + tally.removed + tally.changed > 0;
@@ -104,6 +110,21 @@ export async function diffPrefix(
     );
   }
   return isDifferent;
+}
+
+/** The values of this many keys are held at once. */
+const pageChanges = 128;
+
+async function readPage(diff: KeysDiff, keysMax: number, signal: AbortSignal): Promise<readonly KeyChange[]> {
+  const page: KeyChange[] = [];
+  while (page.length < pageChanges) {
+    const change = await diff.next(keysMax, signal);
+    if (change === undefined) {
+      break;
+    }
+    page.push(change);
+  }
+  return page;
 }
 
 /** The field `history` of the older side, or else of the newer. */
@@ -183,13 +204,14 @@ const signs: Readonly<Record<ChangeKind, string>> = { added: '+', removed: '-', 
 export const chooseTextDiff = (flags: FlagValues): typeof diffValues =>
   showsManagedFields(flags) ? diffValues : diffWithoutManagers;
 
-function changeLine(change: KeyChange, flags: FlagValues): string {
+function changeLine(change: JudgedChange, flags: FlagValues): string {
   const showsSecrets = flags.has('show-secrets');
   const compare = chooseTextDiff(flags);
   const exact = diffChangedValues(change, showsSecrets, compare);
   const values = showsSecrets || exact === undefined ? exact : maskDiff(change, exact, compare);
   const fields = values === undefined ? '' : `  ${safeText(describeDiff(values))}`;
-  return `${signs[classifyChange(change)]} ${keyText(toBytes(change.key))}  ${changeText(change)}${fields}\n`;
+  const doubt = change.mayBeEqual ? '  may be equal: the WAL lacks a value' : '';
+  return `${signs[classifyChange(change)]} ${keyText(toBytes(change.key))}  ${changeText(change)}${fields}${doubt}\n`;
 }
 
 /** Nobody has asked for the credentials in the rows of many keys. */
@@ -233,21 +255,22 @@ const isCreatedAgain = (before: KeyVersion, after: KeyVersion): boolean =>
     ? before.modRevision > 0 && after.createRevision > before.modRevision
     : after.createRevision !== 0 && after.createRevision !== before.createRevision;
 
-function changeJson(change: KeyChange, showsSecrets: boolean): Json {
+function changeJson(change: JudgedChange, showsSecrets: boolean): Json {
   const values = diffChangedValues(change, showsSecrets, diffStoredValues);
   return {
     ...bytesField('key', toBytes(change.key)),
     change: classifyChange(change),
     before: change.before && versionFields(change.before),
     after: change.after && versionFields(change.after),
+    mayBeEqual: change.mayBeEqual,
     ...(values === undefined ? {} : { lines: diffLines(values) }),
   };
 }
 
 function summaryText(
-  { unchanged, cost, isDone }: KeysDiff,
+  { cost, isDone }: KeysDiff,
   { from, to }: { readonly from: number; readonly to: number },
-  { added, removed, changed }: Readonly<Record<ChangeKind, number>>,
+  { added, removed, changed, unchanged }: Readonly<Record<ChangeKind | 'unchanged', number>>,
   tookMs: number,
 ): string {
   const counts = `${formatNumber(added)} added, ${formatNumber(removed)} removed, ${formatNumber(changed)} changed, ${formatNumber(unchanged)} the same`;

@@ -56,6 +56,28 @@ test('a search whose deleted keys all exist again still says where it has ended'
   }
 });
 
+test('diff says if the WAL lacks the value that would show a change', async (t) => {
+  const member = await startMember(t);
+  await put(member.client, '/app/old', 'same');
+  await member.cutLog();
+  const { client } = member;
+  await renewLease(client);
+  await writeObject(client, '/app/changed', bytes('first'));
+  await writeObject(client, '/app/equal', bytes('same'));
+  const from = await put(client, '/other', '');
+  for (const key of ['/app/changed', '/app/equal', '/app/old']) {
+    await writeObject(client, key, bytes('same'));
+  }
+  await renewLease(client);
+  await compactAll(client);
+  const { stdout, stderr } = await member.run('diff', '/app/', '--prefix', `--from=${from}`, '--json');
+  assert.partialDeepStrictEqual(
+    JSON.parse(stdout),
+    { changes: [{ key: '/app/changed' }, { key: '/app/old', mayBeEqual: true }], unchanged: 1 },
+    stdout + stderr,
+  );
+});
+
 test('the undo commands of put and del work after a compaction', async (t) => {
   const { client, run } = await startMember(t);
   await put(client, '/app/a', 'first');
