@@ -96,7 +96,7 @@ async function dateTarget(
   const reason = dropPeriod(safeText(found.value.reason));
   return found.value.isCompacted
     ? { kind: 'needless', reason: `there is nothing to drop: ${reason}` }
-    : refusePlan(reason);
+    : refusePlan(`${reason}; keep a number of revisions instead of a time, such as 10000`);
 }
 
 export interface ReclaimOptions {

@@ -2,6 +2,7 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { formatPastRevision } from '../../base/text/format-past-revision.js';
 import { calendarDay, clockTime, formatNumber } from '../../base/text/quantities.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { CandidatesError } from '../../keyspace/history/candidate-changes.js';
 import { describeCandidates } from '../../keyspace/history/describe-candidates.js';
 import { type FoundMoment, findMoment } from '../../keyspace/history/find-moment.js';
 import type { Moment } from '../../keyspace/history/moment.js';
@@ -12,6 +13,7 @@ import { type CommandIo, type FlagSpec, type FlagValues, type Invocation, UsageE
 import { type ConnectionTarget, withClient } from './connection.js';
 import type { FlagName } from './flag-name.js';
 import { type MomentReader, settleCandidates } from './history/candidates.js';
+import { describeRevisionSearch } from './history/undated.js';
 import { parseCountFlag } from './numbers.js';
 import { writeHint } from './output/hint.js';
 import { CommandPast, type PastTarget } from './past.js';
@@ -77,6 +79,17 @@ async function searchMoment(
   });
 }
 
+function createRefusal(
+  { reason, oldestUndated }: Extract<FoundMoment, { kind: 'refused' }>,
+  past: CommandPast,
+  io: CommandIo,
+  reader: MomentReader,
+): ExpectedError {
+  return oldestUndated === undefined
+    ? new ExpectedError(reason)
+    : new CandidatesError(`${reason}\n${describeRevisionSearch(oldestUndated, past, io, reader)}`);
+}
+
 /**
  * Finds a moment, also in the WAL. If no clock dates it, all candidates must give the reader the same keys.
  * @throws ExpectedError when it cannot be read, or its revision is not known
@@ -91,7 +104,7 @@ export async function findPastMoment(
   const past = new CommandPast(storedClient, target, io);
   const found = await searchMoment(wanted, past, io, target);
   if (found.kind === 'refused') {
-    throw new ExpectedError(found.reason);
+    throw createRefusal(found, past, io, reader);
   }
   return found.kind === 'moment' ? found.moment : settleCandidates(found.candidates, past, io, reader);
 }
@@ -104,7 +117,7 @@ export async function findPastMoment(
 export async function findStart(
   ...search: SearchArguments
 ): Promise<{ readonly moment: Moment; readonly newest: number; readonly isCut: boolean }> {
-  const [, , io] = search;
+  const [, past, io] = search;
   const found = await searchMoment(...search);
   if (found.kind === 'moment') {
     return { ...found, isCut: false };
@@ -114,7 +127,7 @@ export async function findStart(
     return { moment: found.candidates.earliest, newest: found.newest, isCut: false };
   }
   if (found.oldestLogged === undefined) {
-    throw new ExpectedError(found.reason);
+    throw createRefusal(found, past, io, { nameRevision: (since) => ({ since }) });
   }
   const { oldestLogged: revision, newest, isCompacted: isCut } = found;
   const text = `The WAL has no time that early, so all of it is shown, since rev ${formatNumber(revision)}.`;

@@ -63,6 +63,8 @@ type MomentResult =
       readonly isCompacted: boolean;
       /** The WAL's oldest revision, if no known time in the WAL is that early. */
       readonly oldestLogged?: number;
+      /** The oldest revision that etcd has, if nothing dates the time. The caller says how to find a revision. */
+      readonly oldestUndated?: number;
     };
 
 /** `newest` is the newest revision at the time of the search. */
@@ -77,6 +79,13 @@ const refuseMoment = (reason: string, isCompacted = false): MomentResult => ({
   kind: 'refused',
   reason,
   isCompacted,
+});
+
+const refuseUndated = (reason: string, { oldest }: Search): MomentResult => ({
+  kind: 'refused',
+  reason,
+  isCompacted: false,
+  oldestUndated: oldest,
 });
 
 /** A sample that is at most this much older than a time stands for that time. */
@@ -229,6 +238,7 @@ async function findByLog(
     reason: `The history does not reach ${formatDayAndTime(atMs)}: the write-ahead log proves nothing before rev ${formatNumber(oldestRevision)}, and its first known time is ${formatDayAndTime(first.atMs)} (rev ${formatNumber(first.revision)}). Specify a later time, ${next}.`,
     isCompacted: oldestRevision > 1,
     oldestLogged: oldestRevision,
+    ...(oldestRevision <= 1 && { oldestUndated: oldestRevision }),
   };
 }
 
@@ -248,7 +258,7 @@ async function findByLease(lease: string, search: Search, ports: SearchPorts): P
   const from = { revision: oldest, atMs: start?.atMs ?? Number.NEGATIVE_INFINITY };
   const found = await narrowBracket({ before: from, after }, atMs, tickAt);
   if (found.before === from && start === undefined) {
-    return refuseMoment(unknownTimeReason(atMs, found.after));
+    return refuseUndated(unknownTimeReason(atMs, found.after), search);
   }
   // A renewal from before the compaction does not prove that the oldest revision is earlier than the time.
   return found.before === from && start !== undefined && start.revision < oldest
@@ -268,10 +278,11 @@ async function findByEvents(search: Search, ports: SearchPorts): Promise<MomentR
     return findBetween({ before: lower, after: upper }, search, closeMs, ports);
   }
   const encryption = await explainEncryptedLeases(ports.client, rootsOf(ports), { signal: ports.signal });
-  return refuseMoment(
+  return refuseUndated(
     encryption === undefined
       ? unknownTimeReason(atMs, upper)
-      : `The revision at ${formatDayAndTime(atMs)} is not known: the Leases that show the time are ${encryption}. Or specify a revision.`,
+      : `The revision at ${formatDayAndTime(atMs)} is not known: the Leases that show the time are ${encryption}.`,
+    search,
   );
 }
 
@@ -279,7 +290,7 @@ const tooOldReason = (atMs: number, oldest: RevisionSample): string =>
   `${formatDayAndTime(atMs)} is compacted: the oldest readable revision with a known time is rev ${formatNumber(oldest.revision)}, from about ${clockTime(oldest.atMs)}.`;
 
 const unknownTimeReason = (atMs: number, first: RevisionSample): string =>
-  `The revision at ${formatDayAndTime(atMs)} is not known: the first revision with a known time is rev ${formatNumber(first.revision)}, at ${clockTime(first.atMs)}. Specify a revision instead.`;
+  `The revision at ${formatDayAndTime(atMs)} is not known: the first revision with a known time is rev ${formatNumber(first.revision)}, at ${clockTime(first.atMs)}.`;
 
 /**
  * Checks that the revision can be read, because the samples may be older than a compaction.

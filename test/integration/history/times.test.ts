@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bytes } from '../../support/etcd/connect.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { runProgram } from '../../support/program/run-program.js';
 import { createMemberHost } from '../backups/member-host.js';
 import { compactAll, put } from '../backups/writes.js';
 
@@ -73,6 +74,33 @@ test('without a clock, a time gives an answer only if all its candidates agree',
   const { code, stderr } = await host.run('rescue', '--at', time, '--yes');
   const [words = []] = listCommands(stderr, '--rev');
   assert.deepEqual([code, words], [1, ['rescue', '--rev=4']], stderr);
+});
+
+test('on another host, a time without a clock leads to a revision', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const host = await createMemberHost(t, '3.6');
+  const client = await host.start();
+  const good = await put(client, '/app/limit', 'good');
+  await put(client, '/app/limit', 'bad');
+  const env = { ETCDSCOPE_ROOT: host.temporary, HOME: host.temporary };
+  const run = (words: readonly string[]) => runProgram(words, { env });
+  for (const [line, search] of [
+    ['get /app/limit --at=1m', 'history /app/limit'],
+    ['get /app/ --prefix --at=1m', 'watch /app/ --prefix'],
+    ['diff /app/limit --from=1m', 'history /app/limit'],
+    ['diff /app/limit --from=3 --to=1m', 'history /app/limit'],
+  ] as const) {
+    const { stderr } = await run([...line.split(' '), `--endpoints=${host.endpoint}`]);
+    const commands = listCommands(stderr, '--endpoints');
+    const [list = [], repeated = []] = commands.slice(-2);
+    assert.ok(list.join(' ').startsWith(search), stderr);
+    const listed = await run(list[0] === 'watch' ? [...list, '--max-events=1'] : list);
+    assert.match(listed.stdout, new RegExp(`\\b${good}\\b`, 'u'), listed.stderr);
+    const read = await run(repeated.map((word) => word.replace('REVISION', String(good))));
+    assert.match(read.stdout, /good/u, read.stderr);
+  }
 });
 
 test('with a Lease, a time is its last renewal, unless the Lease has long been silent', async (t) => {

@@ -22,7 +22,7 @@ export interface MomentReader extends KeyScope {
   readonly nameRevision?: (revision: string) => FlagChanges;
 }
 
-const replaceAt = (rev: string): FlagChanges => ({ at: undefined, rev });
+export const replaceAt = (rev: string): FlagChanges => ({ at: undefined, rev });
 
 /**
  * Returns the earliest candidate if all candidates have the same keys in the reader's scope.

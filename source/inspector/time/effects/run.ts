@@ -89,7 +89,9 @@ async function runFindMoment(
     if (found.kind === 'candidates') {
       return { type: 'candidates-found', candidates: found.candidates, newest: found.newest };
     }
-    const { reason, oldestLogged: oldest, newest } = found;
+    const { oldestLogged: oldest, oldestUndated, newest } = found;
+    const advice = ' Type a revision instead: H lists the revisions of a key.';
+    const reason = oldestUndated === undefined ? found.reason : found.reason + advice;
     return { type: 'moment-refused', reason, ...(oldest !== undefined && { reach: { oldest, newest } }) };
   } catch (error) {
     return { type: 'moment-refused', reason: explainError(error) };
