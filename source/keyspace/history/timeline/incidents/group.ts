@@ -3,7 +3,6 @@
  * revisions around it and on its cause, so an incident is the same in every window that has all of it.
  */
 
-import type { ByteString } from '../../../../base/bytes/byte-string.js';
 import { findCommonPrefix, findDirectory, findTopDirectory } from '../key-commands.js';
 import { isPause, type Pause } from '../runs.js';
 import type { TimelineClock } from '../timeline.js';
@@ -16,6 +15,7 @@ import type {
   Incident,
   UnnamedDeletion,
 } from './incident.js';
+import { splitSeries } from './split-series.js';
 
 type Draft = { -readonly [Field in keyof Incident]: Incident[Field] } & { deletions: Deletion[] };
 
@@ -31,6 +31,9 @@ const isFullBatch = (keys: number): boolean => keys > 0 && (keys % 100 === 0 || 
 const slowBatchKeysMin = 10;
 /** `del` takes keys from a full batch if its last batch would otherwise be smaller than that. */
 const hasSharedKeys = (keys: number): boolean => keys < 100 && keys + slowBatchKeysMin > 100;
+/** `del` shuffles each batch for its seal. The deletion of a range, whose size may be round by chance, is sorted. */
+const isShuffled = (batch: readonly Deletion[]): boolean =>
+  batch.some(({ key }, index) => key < (batch[index - 1]?.key ?? ''));
 /** Leases end all the time. Fewer keys are no incident. */
 const expiredKeysMin = 20;
 
@@ -54,38 +57,11 @@ export function groupIncidents(history: DeletionHistory, clock: TimelineClock): 
   for (const { run } of steps.sort((one, other) => one.at - other.at)) {
     run();
   }
-  return dropChurn(grouping.drafts.flatMap(splitStrays)).filter(
+  return dropChurn(grouping.drafts.flatMap((draft) => splitSeries(draft, clock))).filter(
     ({ cause, deletions: { length }, unnamedPrefix }) =>
       cause !== 'expiry' || length >= expiredKeysMin || unnamedPrefix !== undefined,
   );
 }
-
-/**
- * Nothing may show the time between two single deletions. So if most of a series is one pass over one directory,
- * the deletions before and after that pass are incidents of their own.
- */
-function splitStrays(incident: Incident): readonly Incident[] {
-  const { cause, deletions } = incident;
-  if (cause !== 'series' || deletions.some(({ place }) => place !== undefined)) {
-    return [incident];
-  }
-  const shared = findDirectory(deletions.map(({ key }) => key).reduce(findCommonPrefix));
-  const middle = deletions[deletions.length >> 1]?.key ?? '';
-  const directory = middle.slice(0, middle.indexOf('/', shared.length) + 1);
-  const isInPass = ({ key }: Deletion): boolean => key.startsWith(directory);
-  const [start, end] = [deletions.findIndex(isInPass), deletions.findLastIndex(isInPass) + 1];
-  if (end - start < passShareMin * deletions.length) {
-    return [incident];
-  }
-  return [deletions.slice(0, start), deletions.slice(start, end), deletions.slice(end)].flatMap((part) => {
-    const [first, last = first] = [part[0], part.at(-1)];
-    return first && last
-      ? { cause, deletions: part, fromRevision: first.revision, toRevision: last.revision }
-      : [];
-  });
-}
-
-const passShareMin = 0.75;
 
 const churn = { incidents: 10, revisions: 500, last: 5 } as const;
 
@@ -125,8 +101,8 @@ class Grouping {
   readonly #owners = new Map<string, Draft>();
   /** The last deletion in each namespace, application, resource and directory. */
   readonly #latest = new Map<string, { readonly draft: Draft; readonly revision: number }>();
-  /** The number of keys in the last request of each batched deletion. */
-  readonly #batchSizes = new Map<Draft, number>();
+  /** The last request of each batched deletion. */
+  readonly #lastBatches = new Map<Draft, readonly Deletion[]>();
 
   constructor(clock: TimelineClock, writes: readonly ContainerWrite[]) {
     this.#clock = clock;
@@ -171,7 +147,7 @@ class Grouping {
     const trail = `${isExpiry ? 'expiry' : 'batch'} ${directory}`;
     const isWhole = isExpiry || unnamed === undefined;
     const close = isWhole ? this.#findClose(trail, revision, commandPause) : undefined;
-    const isContinued = isExpiry || this.#continuesBatch(close, first?.key ?? '', deletions.length);
+    const isContinued = isExpiry || this.#continuesBatch(close, deletions);
     const continued = isContinued ? close : undefined;
     const draft = continued ?? this.#begin(revision, isExpiry ? 'expiry' : 'request');
     if (unnamed !== undefined) {
@@ -185,7 +161,7 @@ class Grouping {
     const isSlowed = continued !== undefined && keys >= slowBatchKeysMin;
     if (isExpiry || (isWhole && (isFullBatch(keys) || hasSharedKeys(keys) || isSlowed))) {
       this.#latest.set(trail, { draft, revision });
-      this.#batchSizes.set(draft, keys);
+      this.#lastBatches.set(draft, deletions);
     }
     draft.toRevision = revision;
     for (const deletion of deletions) {
@@ -195,18 +171,23 @@ class Grouping {
   }
 
   /** Batches stay in one directory, or follow the order of their keys. A batch that was not full needs both. */
-  #continuesBatch(draft: Draft | undefined, key: ByteString, keys = 1): boolean {
-    const [first, last] = [draft?.deletions[0]?.key, draft?.deletions.at(-1)?.key];
-    if (draft === undefined || first === undefined || last === undefined) {
+  #continuesBatch(draft: Draft | undefined, batch: readonly Deletion[]): boolean {
+    const [first, last, key] = [draft?.deletions[0]?.key, draft?.deletions.at(-1)?.key, batch[0]?.key];
+    if (draft === undefined || first === undefined || last === undefined || key === undefined) {
       return false;
     }
-    const before = this.#batchSizes.get(draft) ?? 0;
-    if (isFullBatch(before) || (hasSharedKeys(before) && keys === slowBatchKeysMin)) {
-      return key > last || findDirectory(key) === findDirectory(last);
+    if (batch.some(({ writtenAt }) => writtenAt > draft.fromRevision)) {
+      return false;
+    }
+    const before = this.#lastBatches.get(draft) ?? [];
+    // The earlier batches may span many subdirectories of the deleted directory.
+    const isInside = key.startsWith(findDirectory(findCommonPrefix(first, last)));
+    if (isFullBatch(before.length) || (hasSharedKeys(before.length) && batch.length === slowBatchKeysMin)) {
+      const isSameCommand = isInside || (isShuffled(before) && isShuffled(batch));
+      return (key > last && isSameCommand) || findDirectory(key) === findDirectory(last);
     }
     const isFirstBatch = draft.fromRevision === draft.toRevision;
-    // The earlier batches may span many subdirectories of the deleted directory.
-    return !isFirstBatch && key > last && key.startsWith(findDirectory(findCommonPrefix(first, last)));
+    return !isFirstBatch && key > last && isInside;
   }
 
   addSingle(deletion: Deletion): void {
@@ -277,7 +258,7 @@ class Grouping {
     const fits = (draft: Draft | undefined): boolean =>
       draft !== undefined && writtenAt <= draft.fromRevision && (draft.cause === 'series' || mayHaveCause);
     const adjacent = findAdjacent(`batch ${findTopDirectory(key)}`);
-    const batch = this.#continuesBatch(adjacent, key) ? adjacent : undefined;
+    const batch = this.#continuesBatch(adjacent, [deletion]) ? adjacent : undefined;
     if (batch !== undefined || place === undefined) {
       return batch ?? [findClose(`directory ${findTopDirectory(key)}`)].find(fits);
     }

@@ -67,7 +67,7 @@ export interface Incident {
   /** The first write or deletion. It identifies the incident. */
   readonly fromRevision: number;
   readonly toRevision: number;
-  /** `request` deleted several keys in one revision. `series` is single deletions that are close in time. */
+  /** `request` deleted several keys in one revision. `series` is one single deletion, or a burst of them. */
   readonly cause: Container['kind'] | 'request' | 'expiry' | 'series';
   /** The name of the container and the root of its registry, if the cause is a container. */
   readonly name?: ByteString;

@@ -140,6 +140,9 @@ const stories: Readonly<Record<string, (cluster: Cluster, namespace: string) => 
   },
 };
 
+const numberKeys = (prefix: string, count: number) =>
+  Array.from({ length: count }, (_, index) => `${prefix}${1_000 + index}`);
+
 const listIncidents = ({ marks }: Timeline) => marks.flatMap(({ incident }) => incident ?? []);
 
 const listKeys = (timeline: Timeline) =>
@@ -190,15 +193,68 @@ describe('incidents', () => {
 
   test('start a new incident at a key that was written again, because its earlier value is outdated', async () => {
     const history = new ScriptedHistory(0);
-    history.write(['/app/a', '/app/b', '/app/c'].map((key) => [key, 'old']));
-    const first = history.delete('/app/a');
-    history.delete('/app/b');
+    const looped = numberKeys('/app/', 5);
+    history.write([...looped, '/app/c'].map((key) => [key, 'old']));
+    const [first] = looped.map((key) => history.delete(key));
     history.put('/app/c', 'new');
     const second = history.delete('/app/c');
     assert.deepEqual(listKeys(await readScripted(history)), [
-      [first, ['/app/a', '/app/b']],
+      [first, looped],
       [second, ['/app/c']],
     ]);
+  });
+
+  const unrelated = [...'jihgfedcba'].map((name) => `/app/${name}/${name}`);
+  /** The incidents of keys that are deleted one by one, in this order. */
+  const clocklessCases: Readonly<Record<string, readonly (readonly string[])[]>> = {
+    'two directories': [['/app/tokens/ann'], ['/app/config/limit']],
+    'a few keys of one directory': numberKeys('/app/tokens/', 4).map((key) => [key]),
+    'a few unrelated keys': unrelated.slice(0, 6).map((key) => [key]),
+    'two objects': [['/registry/secrets/shop/a'], ['/registry/secrets/shop/b']],
+    'a loop over names': [['web', 'db', 'queue', 'api', 'cache'].map((name) => `/app/${name}/url`)],
+    'a loop over a listing': [['/app/a', '/app/b/1', '/app/b/2', '/app/c/d/e', '/app/f']],
+    'a long loop over a file': [unrelated],
+    'a loop between two keys': [['/app/auth/ann'], numberKeys('/app/config/', 8), ['/app/tokens/bob']],
+    'a key before a loop over directories': [
+      ['/app/auth'],
+      numberKeys('/app/', 6).map((key) => `${key.replace('/app/', '/app/db')}/url`),
+    ],
+    'two loops': [numberKeys('/app/tokens/', 5), numberKeys('/app/config/', 5)],
+    'a loop over objects': [['/registry/configmaps/shop/old'], numberKeys('/registry/secrets/shop/', 5)],
+  };
+  for (const [name, incidents] of Object.entries(clocklessCases)) {
+    test(`without a clock, join single deletions only in a loop: ${name}`, async () => {
+      const history = new ScriptedHistory(0);
+      history.write(incidents.flat().map((key) => [key, { apiVersion: 'v1', kind: 'Object' }]));
+      const expected = incidents.map((keys) => [keys.map((key) => history.delete(key))[0], keys.toSorted()]);
+      assert.deepEqual(listKeys(await readScripted(history)), expected);
+    });
+  }
+
+  test('without a clock, keep an object with the objects that it owned', async () => {
+    const history = new ScriptedHistory(0);
+    const [token = '', owner = '', owned = ''] = [
+      'secrets/shop/token',
+      'acme.io/dbs/shop/one',
+      'secrets/shop/one',
+    ].map((path) => `/registry/${path}`);
+    const object = (metadata: object) => ({ apiVersion: 'v1', kind: 'Object', metadata });
+    history.put(token, object({ uid: 'token' }));
+    history.put(owner, object({ uid: 'db' }));
+    history.put(owned, object({ uid: 'owned', ...ownedBy('db') }));
+    const [first, second] = [token, owner, owned].map((key) => history.delete(key));
+    assert.deepEqual(listKeys(await readScripted(history)), [
+      [first, [token]],
+      [second, [owner, owned]],
+    ]);
+  });
+
+  test('do not take the deletion of a directory with a round number of keys for a batch', async () => {
+    const history = new ScriptedHistory(0);
+    const requests = [numberKeys('/app/a/', 100), numberKeys('/app/b/', 100), ['/app/tokens/ann']];
+    history.write(requests.flat().map((key) => [key, 'x']));
+    const expected = requests.map((keys) => [history.write(keys.map((key) => [key, undefined])), keys]);
+    assert.deepEqual(listKeys(await readScripted(history)), expected);
   });
 
   test('leave out the work of a queue, but not an old key in its directory', async () => {
