@@ -10,13 +10,14 @@ import type { IncidentMark } from '../../keyspace/history/timeline/timeline.js';
 import { message } from '../../messages/message.js';
 import { chooseByLease } from '../keys/former-leases.js';
 import { dateDeletions } from './deletion-times.js';
+import type { RecreatedKey } from './find-lost.js';
 import { repeatSearch } from './repeat-search.js';
 import { chooseKeys, restoreObjects } from './restore-objects.js';
 import type { DeletionSearch, FoundDeletion, SearchPorts, SearchResult } from './search-result.js';
 
 /**
  * Narrows a search to the chosen incident. Without a chosen incident or moment, the keys that would come back must
- * be from one incident. Rejects with an EtcdError.
+ * be from one incident, and no newer incident may be restored already. Rejects with an EtcdError.
  */
 export async function chooseIncident(
   searched: FoundDeletion,
@@ -38,7 +39,8 @@ export async function chooseIncident(
   // If the values of a later incident are lost, an earlier incident must not come back in its place.
   const missing = (searched.log?.missing ?? []).filter((key) => found.revisionOf(key) > first);
   const keys = [...puts.map(({ key }) => key), ...missing];
-  const isMixed = keys.some((key) => found.revisionOf(key) > first);
+  const returned = listReturned(searched, search).filter((key) => found.revisionOf(key) > first);
+  const isMixed = returned.length > 0 || keys.some((key) => found.revisionOf(key) > first);
   const isNarrowed = typeof target.incident === 'number';
   const marks = isMixed || isNarrowed || restoration.objects.length > 0 ? await readMarks(ports) : [];
   const deletion = { ...searched, times: dateDeletions(searched, marks) };
@@ -46,14 +48,17 @@ export async function chooseIncident(
     return { ...deletion, kind: 'found' };
   }
   const findIncident = assignIncidents(deletion, marks);
-  const groups = Map.groupBy(keys, findIncident);
   if (!isNarrowed) {
     const times = new Map(marks.map(({ fromRevision, time }) => [fromRevision, time]));
-    const incidents = [...groups]
-      .map(([fromRevision, own]) => ({ fromRevision, time: times.get(fromRevision), keys: own }))
-      .sort((one, other) => other.fromRevision - one.fromRevision);
-    return incidents.length > 1
-      ? { kind: 'mixed', incidents, all: deletion }
+    const listIncidents = (all: readonly ByteString[]) =>
+      [...Map.groupBy(all, findIncident)]
+        .map(([fromRevision, own]) => ({ fromRevision, time: times.get(fromRevision), keys: own }))
+        .sort((one, other) => other.fromRevision - one.fromRevision);
+    const incidents = listIncidents(keys);
+    const newestLost = incidents[0]?.fromRevision ?? 0;
+    const restored = listIncidents(returned).find(({ fromRevision }) => fromRevision > newestLost);
+    return incidents.length > 1 || restored !== undefined
+      ? { kind: 'mixed', incidents, restored, all: deletion }
       : { ...deletion, kind: 'found' };
   }
   const narrowed = narrowDeletion(deletion, (key) => findIncident(key) === target.incident);
@@ -67,6 +72,22 @@ export async function chooseIncident(
     restoration: await restoreObjects(narrowed.found, ports.source, search),
     kind: 'found',
   };
+}
+
+/**
+ * Lists the deleted keys that an earlier command may have restored. Their values do not show that, because a client
+ * may have changed them since. A key with a new lease has registered itself again.
+ */
+function listReturned(
+  { found, restoration }: FoundDeletion,
+  { withNeedless }: DeletionSearch,
+): readonly ByteString[] {
+  const needed = new Set(restoration.again.map(({ key }) => key));
+  const hasNewLease = ({ values }: RecreatedKey): boolean =>
+    values !== undefined && ![0n, values.past.lease].includes(values.present.lease);
+  return found.again
+    .filter((each) => (withNeedless || needed.has(each.key)) && !hasNewLease(each))
+    .map(({ key }) => key);
 }
 
 /** Without the timeline, as for a user who may not read all keys, the revisions alone decide. */

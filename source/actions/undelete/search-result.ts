@@ -51,11 +51,19 @@ export interface FoundDeletion {
   readonly expiring?: ExpiringKeys | undefined;
 }
 
+/** The operator must choose, because there are several incidents, or because the newest is restored already. */
+export interface MixedIncidents {
+  readonly kind: 'mixed';
+  /** The incidents whose keys are missing, the newest first. */
+  readonly incidents: readonly LostIncident[];
+  /** An incident that is newer than all of these, and whose keys exist again. */
+  readonly restored: LostIncident | undefined;
+  /** May be listed, but not restored. */
+  readonly all: FoundDeletion;
+}
+
 export type SearchResult =
-  | ({ readonly kind: 'found' } & FoundDeletion)
-  /** The operator must choose among several incidents. `all` may be listed, but not restored. */
-  | { readonly kind: 'mixed'; readonly incidents: readonly LostIncident[]; readonly all: FoundDeletion }
-  | Exclude<FoundKeys, { kind: 'found' }>;
+  ({ readonly kind: 'found' } & FoundDeletion) | MixedIncidents | Exclude<FoundKeys, { kind: 'found' }>;
 
 export interface DeletionTime {
   readonly revision: number;

@@ -79,7 +79,7 @@ export function splitChoice(
   });
   return [
     ...incidents.map((each) => narrow(each.fromRevision, describeLostIncident(each, nowMs))),
-    narrow('all', `every incident: ${name}`),
+    ...(incidents.length > 1 ? [narrow('all', `every incident: ${name}`)] : []),
   ];
 }
 

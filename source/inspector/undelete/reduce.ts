@@ -11,6 +11,9 @@ import type { SessionEvent } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import { listChoices, toIncidentChoice, type UndeleteChoice } from './choices.js';
 
+/** Why a search leaves the choice of the incident to the operator. */
+export type ChoiceReason = 'several' | 'newest-restored';
+
 export type UndeleteDialog =
   /** The recent incidents follow the other choices. `note` says how far they were read. */
   | {
@@ -20,8 +23,8 @@ export type UndeleteDialog =
       /** The selected incident, if a new read does not have it. */
       readonly gone?: UndeleteChoice | undefined;
       readonly note: string | undefined;
-      /** True if the choices are the incidents that one search has found. */
-      readonly isMixed?: true;
+      /** Set if the choices are the incidents that one search has found. */
+      readonly reason?: ChoiceReason;
     }
   | { readonly kind: 'searching'; readonly choice: UndeleteChoice; readonly progress?: string }
   /** The search puts so much load on etcd that the operator should agree first. */
@@ -63,6 +66,7 @@ export type UndeleteEvent =
       readonly type: 'incidents-found';
       readonly choice: UndeleteChoice;
       readonly choices: readonly UndeleteChoice[];
+      readonly reason: ChoiceReason;
     }
   | { readonly type: 'cost-found'; readonly choice: UndeleteChoice; readonly cost: string }
   | { readonly type: 'search-failed'; readonly choice: UndeleteChoice; readonly reason: Text }
@@ -221,7 +225,7 @@ function showResult(
         choices: event.choices,
         cursor: 0,
         note: undefined,
-        isMixed: true,
+        reason: event.reason,
       });
     case 'cost-found':
       return showDialog(state, { kind: 'costly', choice, cost: event.cost });

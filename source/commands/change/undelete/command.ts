@@ -67,7 +67,7 @@ const undeleteFlags: readonly FlagSpec[] = [
     name: 'prefix',
     type: 'boolean',
     description:
-      'restore the keys that were deleted below KEY; "" selects all keys; if they are from several incidents, you choose',
+      'restore the keys that were deleted below KEY; "" selects all keys; if they are from several incidents, or not from the newest, you choose',
   },
   {
     name: 'namespace',
@@ -255,7 +255,7 @@ async function undelete(
     return restore(result.all, client, target, invocation);
   }
   const { flags, io } = invocation;
-  const choices = formatChoices(result.incidents, undeleteFlags, target.commandFlags, invocation);
+  const choices = formatChoices(result, undeleteFlags, target.commandFlags, invocation);
   if (!flags.has('dry-run')) {
     throw new ExpectedError(choices);
   }

@@ -1,5 +1,6 @@
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
-import { describeLostIncident, type LostIncident } from '../../../actions/undelete/describe-incident.js';
+import { describeLostIncident } from '../../../actions/undelete/describe-incident.js';
+import type { MixedIncidents } from '../../../actions/undelete/search-result.js';
 import type { IncidentChoice } from '../../../actions/undelete/target.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { wrap } from '../../../base/text/cells.js';
@@ -95,9 +96,9 @@ const incidentJson = ({ incident, time, text, facts }: IncidentMark, flags: Comm
 /** Older incidents are only counted. */
 const choicesMax = 20;
 
-/** Says that a search has found several incidents, with a command for each and a command for all. */
+/** Says why the operator has to choose, with a command for each incident and a command for all. */
 export function formatChoices(
-  incidents: readonly LostIncident[],
+  { incidents, restored }: MixedIncidents,
   specs: readonly FlagSpec[],
   commandFlags: CommandFlags,
   invocation: Invocation,
@@ -109,16 +110,20 @@ export function formatChoices(
     return `  ${commandText(onExamined(...repeatArguments('undelete', own, { ...invocation, flags })), commandFlags)}`;
   };
   const older = incidents.length - choicesMax;
+  const reason =
+    restored === undefined
+      ? `these keys are from ${formatNumber(incidents.length)} incidents, and some deletions may have been intended. Choose one, the newest first:`
+      : `the keys of the newest incident exist again: ${describeLostIncident(restored, invocation.io.now())}.\nOlder deletions may have been intended. If you want them back, choose an incident:`;
+  const all = older > 0 ? `All of them, with ${formatCount(older, 'older incident')}:` : 'All of them:';
   return [
-    `these keys are from ${formatNumber(incidents.length)} incidents, and some deletions may have been intended. Choose one, the newest first:`,
+    reason,
     ...incidents
       .slice(0, choicesMax)
       .flatMap((each) => [
         `${describeLostIncident(each, invocation.io.now())}:`,
         formatCommand(each.fromRevision),
       ]),
-    older > 0 ? `All of them, with ${formatCount(older, 'older incident')}:` : 'All of them:',
-    formatCommand('all'),
+    ...(incidents.length > 1 ? [all, formatCommand('all')] : []),
   ].join('\n');
 }
 

@@ -103,6 +103,7 @@ async function findDeleted(
           type: 'incidents-found',
           choice,
           choices: splitChoice(choice, found.incidents, services.nowMs()),
+          reason: found.restored === undefined ? 'several' : 'newest-restored',
         });
         return;
       case 'costly':

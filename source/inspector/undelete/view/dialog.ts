@@ -33,6 +33,7 @@ import type { Binding, ShortcutRefusal } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import { advise } from '../../keymap/refusal.js';
 import {
+  type ChoiceReason,
   countKeys,
   type ShownDialog,
   type UndeleteDialog,
@@ -178,10 +179,16 @@ export function undeleteDialog({ dialog, isFile }: UndeleteState, size: PaneSize
   }
 }
 
+const choiceHeadings: Readonly<Record<ChoiceReason, string>> = {
+  several: 'Some deletions may have been intended. Choose an incident',
+  'newest-restored': 'The newest deleted keys exist again. Choose an older incident',
+};
+
 function choosingView(
-  { choices, cursor, gone, note, isMixed }: Extract<UndeleteDialog, { kind: 'choosing' }>,
+  { choices, cursor, gone, note, reason }: Extract<UndeleteDialog, { kind: 'choosing' }>,
   { columns, rows }: PaneSize,
 ): UndeleteView {
+  const isMixed = reason !== undefined;
   const list = withGoneRow(choices, { cursor, gone }).map(({ name, target }, index): Row => {
     const isSelected = index === cursor;
     if (isSelected && gone !== undefined) {
@@ -206,7 +213,7 @@ function choosingView(
     title,
     tone: 'plain',
     lines: [
-      [span(isMixed ? 'Some deletions may have been intended. Choose an incident' : 'Bring back')],
+      [span(isMixed ? choiceHeadings[reason] : 'Bring back')],
       ...list.slice(0, others),
       ...heading,
       ...list.slice(others + top, others + end),

@@ -93,21 +93,56 @@ test('undelete does not mix incidents', async (t) => {
     assert.deepEqual([code, await list('/c/')], [0, [...keys, '/c/x/1', '/c/x/2']], stderr);
   });
 
+  await t.test('a repeated command does not go on to an older incident', async () => {
+    await put(['/d/tokens/ann', '/d/config/1', '/d/config/2']);
+    await deleteEach(['/d/tokens/ann']);
+    await deletePrefix('/d/config/');
+    await run(listCommands((await run('undelete /d/ --prefix --yes')).stderr)[0] ?? '');
+    await put(['/d/config/1', '/d/config/2'], 'changed since');
+    const { code, stderr } = await run('undelete /d/ --prefix --yes');
+    assert.deepEqual([code, await list('/d/')], [1, ['/d/config/1', '/d/config/2']]);
+    assert.match(stderr, /newest incident exist again: .*\/d\/config\/1/u);
+    assert.equal((await run(listCommands(stderr)[0] ?? '')).code, 0);
+    assert.deepEqual(await list('/d/tokens/'), ['/d/tokens/ann']);
+  });
+
+  await t.test('a service that has registered again is no newer incident', async () => {
+    const register = async () => {
+      const { id } = await lease.grant({ ttl: 600 });
+      await kv.put({ key: bytes('/e/service'), lease: id });
+      return id;
+    };
+    await put(['/e/limit']);
+    await deleteEach(['/e/limit']);
+    await lease.revoke(await register());
+    await register();
+    const { code, stderr } = await run('undelete /e/ --prefix --yes');
+    assert.deepEqual([code, await list('/e/')], [0, ['/e/limit', '/e/service']], stderr);
+  });
+
   await t.test('a pipe gets the objects of only one incident of a namespace', async () => {
     const keyOf = (name: string) => `/registry/configmaps/shop/${name}`;
-    for (const name of ['retired', 'one', 'two']) {
+    const looped = ['a', 'b', 'c', 'd', 'e'];
+    for (const name of ['retired', ...looped]) {
       const metadata = { name, namespace: 'shop' };
       await put([keyOf(name)], JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata }));
     }
     await deleteEach([keyOf('retired')]);
     await put(nameKeys('/other/', 30));
-    await deleteEach([keyOf('one'), keyOf('two')]);
+    await deleteEach(looped.map(keyOf));
     const { code, stdout, stderr } = await run('undelete -n shop');
     assert.deepEqual([code, stdout], [1, '']);
     const names: string[][] = [];
     for (const line of listCommands(stderr)) {
       names.push((await run(line)).stdout.match(/(?<= name: )\w+/gu) ?? []);
     }
-    assert.deepEqual(names, [['one', 'two'], ['retired'], ['one', 'retired', 'two']]);
+    assert.deepEqual(names, [looped, ['retired'], [...looped, 'retired']]);
+
+    for (const name of looped) {
+      const metadata = { name, namespace: 'shop' };
+      await put([keyOf(name)], JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata }));
+    }
+    const repeated = await run('undelete -n shop');
+    assert.deepEqual([repeated.code, repeated.stdout], [1, '']);
   });
 });
