@@ -50,7 +50,9 @@ export async function watchDeletions(
   };
   const assertComplete = (): void => {
     if (lack !== undefined && !allowsUnproven) {
-      throw new CheckFailure(`${lack}, so another client may have deleted a key since the plan`);
+      throw new CheckFailure(
+        `${lack}, so another client may have deleted a key since the plan; plan again, or add --allow-unproven to the command`,
+      );
     }
   };
   return { deleted, assertComplete, cancel };

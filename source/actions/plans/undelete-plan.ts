@@ -82,7 +82,7 @@ function describeEffects(facts: UndeleteFacts): readonly string[] {
     ...(doubtful === 0
       ? []
       : [`Exception: a backup gives ${formatCount(doubtful, 'value')}, and may lack the last change.`]),
-    'A key that exists by then stays as it is.',
+    'A key that another client writes by then stays as it is.',
     ...(leased === 0 ? [] : [`Leases are attached again: ${formatCount(leased, 'key')}.`]),
     ...(again === 0
       ? []

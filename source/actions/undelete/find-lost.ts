@@ -66,6 +66,8 @@ export type FoundKeys =
       deletedAt(key: ByteString): number | undefined;
       /** The revision of all values. Undefined if the values come from different revisions. */
       readonly revision: number | undefined;
+      /** The keys of `lost` were absent at this revision. */
+      readonly absentAt: number;
       /** The oldest revision that was searched. */
       readonly since: number;
       /** False when etcd did not confirm that it has sent every deletion. */
@@ -118,7 +120,7 @@ async function findLastLife(key: ByteString, isAgreed: boolean, ports: UndeleteP
   if (last.kind === 'costly') {
     return { kind: 'costly', cost: last.cost };
   }
-  const { revision, since, isComplete } = last;
+  const { revision, newest, since, isComplete } = last;
   if (revision === undefined) {
     const verdict = isComplete
       ? `is left in the history, which is kept since rev ${formatNumber(since)}`
@@ -135,6 +137,7 @@ async function findLastLife(key: ByteString, isAgreed: boolean, ports: UndeleteP
     revisionOf: () => revision - 1,
     deletedAt: () => revision,
     revision: undefined,
+    absentAt: Math.max(newest, revision),
     since,
     isComplete,
   };
@@ -187,6 +190,7 @@ async function compareRanges(request: LostRequest, ports: UndeletePorts): Promis
     revisionOf,
     deletedAt,
     revision: request.past?.revision,
+    absentAt: newest,
     since,
     isComplete,
   };

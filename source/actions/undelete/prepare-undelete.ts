@@ -19,11 +19,17 @@ import type { FoundDeletion } from './search-result.js';
 
 type KeyWritingPorts = KeysPorts & { readonly openKeyring?: OpenKeyring | undefined };
 
+interface WriteOptions extends RestoreOptions {
+  readonly drops?: DroppedLeases;
+  readonly isFromFile?: boolean;
+  readonly allowsUnproven?: boolean;
+}
+
 /** Probes the cluster, and plans to write the keys back. Rejects with an EtcdError. */
 export async function prepareUndelete(
   ports: KeyWritingPorts,
   { found, restoration, log, target }: FoundDeletion,
-  options: RestoreOptions & { readonly drops?: DroppedLeases; readonly isFromFile?: boolean },
+  options: WriteOptions,
   contextName: string,
 ): Promise<PlanResult> {
   const { client } = ports;
@@ -70,7 +76,8 @@ export async function prepareUndelete(
     objects: lost.filter(({ key, content }) => isRegistryKey(key, content)).length,
     marked: lost.filter(isMarkedObject).map(({ key }) => keyText(toBytes(key))),
   };
-  return planUndelete(facts, createUndeleteStep(ports, keys, evidence));
+  const guard = { absentAt: found.absentAt, allowsUnproven: options.allowsUnproven === true };
+  return planUndelete(facts, createUndeleteStep(ports, keys, evidence, guard));
 }
 
 /** Only this host's configuration is known to belong to the cluster. A given configuration may belong to a backup. */

@@ -106,6 +106,8 @@ export type LastDeletion =
       readonly kind: 'searched';
       /** Undefined when there is no deletion after `since`, the oldest revision that can be read. */
       readonly revision: number | undefined;
+      /** The newest revision that was searched. */
+      readonly newest: number;
       readonly since: number;
       readonly isComplete: boolean;
     };
@@ -128,7 +130,7 @@ export async function findLastDeletion(
   const newest = history.head ?? 0;
   const oldest = await findOldestReadableRevision(client, newest, signal);
   if (step?.unseen === 0) {
-    return { kind: 'searched', revision: step.revision, since: oldest, isComplete: true };
+    return { kind: 'searched', revision: step.revision, newest, since: oldest, isComplete: true };
   }
   const span = { after: step?.revision ?? oldest, newest };
   const cost = describeReplayCost(span);
@@ -137,5 +139,5 @@ export async function findLastDeletion(
   }
   const { deletions, since, isComplete } = await replayDeletions({ prefixes: [], keys: [key] }, span, ports);
   const revision = deletions.get(key) ?? step?.revision;
-  return { kind: 'searched', revision, since: since > span.after ? since : oldest, isComplete };
+  return { kind: 'searched', revision, newest, since: since > span.after ? since : oldest, isComplete };
 }

@@ -114,6 +114,11 @@ const undeleteFlags: readonly FlagSpec[] = [
   },
   ...leaseFlags,
   {
+    name: 'allow-unproven',
+    type: 'boolean',
+    description: "write the keys also if etcd's history does not show what other clients did after the plan",
+  },
+  {
     name: 'show-secrets',
     type: 'boolean',
     description:
@@ -328,6 +333,7 @@ async function writeKeys(
     withNeedless: flags.has('all'),
     drops: parseLeaseFlags(flags),
     isFromFile: flags.has(fileFlag.name),
+    allowsUnproven: flags.has('allow-unproven'),
   };
   const { openKeyring, contextName } = target;
   const planned = await withKeysPorts(client, target, io, (ports) =>

@@ -107,7 +107,7 @@ class Cluster {
   }
 
   /** Plans to give each key the value `old`, and its lease. */
-  async planUndelete(leases: Readonly<Record<string, bigint>>): Promise<PlanResult> {
+  async planUndelete(leases: Readonly<Record<string, bigint>>, allowsUnproven = false): Promise<PlanResult> {
     const ports = this.createPorts();
     const keys = Object.entries(leases).map(([key, lease]) => ({
       key,
@@ -119,7 +119,9 @@ class Cluster {
     const none = { leaseChecks: [], marked: [], terminating: [], objects: 0, again: 0, doubtful: 0 };
     const encrypted = { unchecked: [], unreadable: [] };
     const facts = { ...none, encrypted, evidence, contextName: 'test', keys, revision: undefined };
-    return planUndelete(facts, createUndeleteStep(ports, keys, evidence));
+    const { header } = await this.client.kv.range({ key: toBytes('/') });
+    const guard = { absentAt: header?.revision ?? 0, allowsUnproven };
+    return planUndelete(facts, createUndeleteStep(ports, keys, evidence, guard));
   }
 
   readAuditLog(): Promise<string> {
@@ -301,6 +303,29 @@ const cases: Readonly<Record<string, (cluster: Cluster, t: TestContext) => Promi
     await cluster.put({ '/2': 'theirs' });
     assert.equal(await cluster.run(planned), 'done');
     assert.deepEqual(await cluster.read(), { '/1': 'old', '/2': 'theirs', '/3': 'old' });
+  },
+
+  'undelete leaves a key that was created and deleted after the plan': async (cluster) => {
+    const planned = await cluster.planUndelete({ '/1': 0n, '/2': 0n, '/3': 0n });
+    await cluster.put({ '/1': 'theirs', '/3': 'theirs' });
+    await cluster.client.kv.deleteRange(allKeys);
+    assert.equal(await cluster.run(planned), 'done');
+    assert.deepEqual(await cluster.read(), { '/2': 'old' });
+  },
+
+  'undelete writes only on request if the history after the plan is compacted': async (cluster) => {
+    const [plain, allowed] = [
+      await cluster.planUndelete({ '/1': 0n }),
+      await cluster.planUndelete({ '/1': 0n }, true),
+    ];
+    await cluster.put({ '/1': 'theirs' });
+    await cluster.client.kv.deleteRange(allKeys);
+    const { header } = await cluster.client.kv.put({ key: toBytes('/other'), value: toBytes('x') });
+    await cluster.client.kv.compact({ revision: header?.revision ?? 0, physical: true });
+    assert.equal(await cluster.run(plain), 'failed');
+    assert.deepEqual(await cluster.read(), { '/other': 'x' });
+    assert.equal(await cluster.run(allowed), 'done');
+    assert.deepEqual(await cluster.read(), { '/1': 'old', '/other': 'x' });
   },
 
   'undelete restores the other keys if a lease ends after the plan': async (cluster) => {
