@@ -1,5 +1,6 @@
 /** The entrance for the inspector, which reads the evidence about Kubernetes step by step, and for a command's registry. */
 
+export { createOutputReader } from './collect/kubernetes/backup-cronjobs.js';
 export { countNodes, countPods, countWorkloads } from './collect/kubernetes/census.js';
 export {
   collectKubernetesEvidence,

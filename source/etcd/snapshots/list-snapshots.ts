@@ -1,6 +1,8 @@
 import { lstat, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
+import { sumOf } from '../../base/collections.js';
+import { dayMs, minuteMs } from '../../base/text/quantities.js';
 import { isDraftName, parseBackupName, suggestsBackup, usualName } from './backup-name.js';
 import { ArchiveError } from './errors.js';
 import { listChains } from './gardener/list-chains.js';
@@ -68,29 +70,44 @@ export const compareListed = (a: ListedSnapshot, b: ListedSnapshot): number =>
   Number(a.kind === 'foreign') - Number(b.kind === 'foreign') || b.savedAtMs - a.savedAtMs;
 
 /** The newest good file in a directory of backups, and how often backups are made. */
-export interface NewestSnapshot {
+export interface NewestSnapshot extends BackupGaps {
   /** undefined when there is none. */
   readonly file: Extract<ListedSnapshot, { kind: 'snapshot' | 'compressed' | 'encrypted' }> | undefined;
   /** The newest good file that `isWanted` accepts. */
   readonly wanted: NewestSnapshot['file'];
-  /** The usual time between two backups in milliseconds. undefined when there are too few to say. */
-  readonly usualGapMs: number | undefined;
   /** A file whose date is in the future. Such files do not count, because their age is unknown. */
   readonly futureDated: string | undefined;
   /** The newest damaged backup that is newer than `file`. `reason` is a clause. */
   readonly damaged: { readonly path: string; readonly reason: string } | undefined;
 }
 
-/** Fewer backups do not show how often backups are made. */
-const backupsForInterval = 4;
+/** The times between backups, in milliseconds. */
+export interface BackupGaps {
+  /** The median of the newest gaps. Undefined when there are too few to say. */
+  readonly usualGapMs?: number | undefined;
+  /** The longest gap of the last week before the newest backup, or else the last gap. */
+  readonly longestGapMs?: number | undefined;
+}
 
-/** Returns the median time between backups whose times are sorted newest first. Undefined when there are too few. */
-export function findUsualInterval(timesMs: readonly number[]): number | undefined {
-  const intervals = timesMs
-    .slice(1)
-    .map((timeMs, index) => (timesMs[index] ?? 0) - timeMs)
-    .toSorted((a, b) => a - b);
-  return timesMs.length < backupsForInterval ? undefined : intervals[Math.floor(intervals.length / 2)];
+/** Fewer gaps do not show how often backups are made. Older backups are thinned out, so only the newest gaps count. */
+const usualGaps = { min: 3, max: 7 } as const;
+/** Includes a weekend, also if the backups come a little late. */
+const recentMs = 8 * dayMs;
+/** Backups that were all saved within this time may be the trials of an operator, so their gaps show no schedule. */
+const trialMs = 30 * minuteMs;
+
+/** @param timesMs the times of the backups, newest first */
+export function measureGaps(timesMs: readonly number[]): BackupGaps {
+  const [newestMs = 0, ...older] = timesMs;
+  const gaps = older.map((timeMs, index) => (timesMs[index] ?? 0) - timeMs);
+  const newest = gaps.slice(0, usualGaps.max).toSorted((a, b) => a - b);
+  const recentCount = older.filter((timeMs) => newestMs - timeMs <= recentMs).length;
+  const recent = gaps.slice(0, Math.max(1, recentCount));
+  const isTrial = sumOf(recent, (gapMs) => gapMs) < trialMs;
+  return {
+    usualGapMs: gaps.length < usualGaps.min ? undefined : newest[Math.floor(newest.length / 2)],
+    longestGapMs: isTrial ? undefined : recent.reduce((a, b) => Math.max(a, b)),
+  };
 }
 
 export type OwnerCheck = (
@@ -122,7 +139,7 @@ export async function findNewestSnapshot(
   const futureDated = await findFirstBackup(all.filter(({ timeMs }) => isFutureDated(timeMs, nowMs)));
   // A job may write a checksum or a log next to each backup.
   const named = sorted.filter(({ name }) => usualName.test(name));
-  const usualGapMs = findUsualInterval((named.length > 0 ? named : sorted).map(({ timeMs }) => timeMs));
+  const gaps = measureGaps((named.length > 0 ? named : sorted).map(({ timeMs }) => timeMs));
   let newest: NewestSnapshot['file'];
   let damaged: NewestSnapshot['damaged'];
   for (const { path, name } of sorted) {
@@ -130,7 +147,7 @@ export async function findNewestSnapshot(
     if (isGood(file, isFile) && (file.kind === 'compressed' || (await isOwn(file)))) {
       newest ??= file;
       if (isWanted(file)) {
-        return { file: newest, wanted: file, usualGapMs, futureDated, damaged };
+        return { file: newest, wanted: file, ...gaps, futureDated, damaged };
       }
     } else if (newest === undefined && suggestsBackup(name)) {
       damaged ??= findDamage(file);
@@ -145,7 +162,7 @@ export async function findNewestSnapshot(
   if (newest === undefined && forbidden !== undefined) {
     throw forbidden;
   }
-  return { file: newest, wanted: undefined, usualGapMs, futureDated, damaged };
+  return { file: newest, wanted: undefined, ...gaps, futureDated, damaged };
 }
 
 /** @param isChosen true if the operator has named this file as a backup, so that its name does not matter */

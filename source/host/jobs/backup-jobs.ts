@@ -1,5 +1,6 @@
 import { basename, dirname } from 'node:path';
-import type { HostFiles } from '../host-files.js';
+import { type HostFiles, oncePerHost } from '../host-files.js';
+import { mayRunWeekly, type Schedule } from './calendar.js';
 import { listScheduledJobs, type ScheduledJob } from './scheduled-jobs.js';
 import { createJobReader, type ScriptCommand, unknownText } from './script-commands.js';
 
@@ -15,23 +16,57 @@ const [outcomesMax, commandsMax] = [12, 10_000];
 /** Every user can put a file into these directories. The root directory remains of a path that is mostly unknown. */
 const unfit = /^(?:\/|\/tmp|\/var\/tmp|\/dev(?:\/.*)?)$/u;
 
-/** Finds the directories into which this host's cron jobs and timers save snapshots. */
-export async function findJobDirectories(host: HostFiles): Promise<readonly JobDirectory[]> {
-  const found = new Map<string, boolean>();
+/** A cron job or timer that saves snapshots. */
+interface BackupJob extends Pick<ScheduledJob, 'schedule' | 'unit'> {
+  readonly directories: readonly JobDirectory[];
+  readonly usesEtcdscope: boolean;
+}
+
+export const listBackupJobs = oncePerHost(async (host): Promise<readonly BackupJob[]> => {
+  const found: BackupJob[] = [];
   for (const job of await listScheduledJobs(host)) {
-    for (const { path, expectsBackup } of await listInAllBranches(host, job)) {
-      found.set(path, found.get(path) === true || (expectsBackup && job.isRegular));
+    const read = createJobReader(host, job);
+    const saves = (await read([])).commands.filter((command) => findSave(command) >= 0);
+    if (saves.length > 0) {
+      const { script: _script, variables: _variables, ...facts } = job;
+      found.push({
+        ...facts,
+        directories: (await listInAllBranches(read)).filter(({ path }) => !unfit.test(path)),
+        usesEtcdscope: saves.some(({ words }) => words.some((word) => word.includes('etcdscope'))),
+      });
     }
   }
-  return [...found]
-    .filter(([path]) => !unfit.test(path))
-    .slice(0, directoriesMax)
-    .map(([path, expectsBackup]) => ({ path, expectsBackup }));
+  return found;
+});
+
+interface ScheduledDirectory extends JobDirectory {
+  /** The times at which a backup must arrive here. */
+  readonly schedule: Schedule;
+}
+
+/**
+ * Finds the directories into which this host's cron jobs and timers save snapshots. A directory expects a backup only
+ * from a job that runs at least once a week.
+ */
+export async function findJobDirectories(host: HostFiles): Promise<readonly ScheduledDirectory[]> {
+  const found = new Map<string, ScheduledDirectory>();
+  for (const { schedule, directories } of await listBackupJobs(host)) {
+    // A job with several directories may choose one of them in each run.
+    const isOnly = new Set(directories.flatMap((each) => (each.expectsBackup ? each.path : []))).size === 1;
+    for (const { path, expectsBackup } of directories) {
+      const earlier = found.get(path);
+      found.set(path, {
+        path,
+        expectsBackup: earlier?.expectsBackup === true || (expectsBackup && mayRunWeekly(schedule)),
+        schedule: [...(earlier?.schedule ?? []), ...(expectsBackup && isOnly ? schedule : [])],
+      });
+    }
+  }
+  return [...found.values()].slice(0, directoriesMax);
 }
 
 /** Reads the job again without each assignment in a branch, and continues from the readings that find other directories. */
-async function listInAllBranches(host: HostFiles, job: ScheduledJob): Promise<readonly JobDirectory[]> {
-  const read = createJobReader(host, job);
+async function listInAllBranches(read: ReturnType<typeof createJobReader>): Promise<readonly JobDirectory[]> {
   const outcomes = new Map<string, readonly JobDirectory[]>();
   const queue: (readonly string[])[] = [[]];
   let commandCount = 0;
@@ -92,10 +127,16 @@ const isListed = (file: string): boolean =>
 /** The flags of etcdctl that take no value. */
 const switches = /^--(?:debug|hex|insecure-[a-z-]+)$/u;
 
+/** Returns the index of `save` in a command that saves a snapshot of etcd on this host, or -1. */
+const findSave = (command: ScriptCommand): number =>
+  /^(?:echo|printf|log\w*|ssh|consul|vault|bao|nomad)$/u.test(programOf(command))
+    ? -1
+    : command.words.findIndex((word, index) => word === 'save' && command.words[index - 1] === 'snapshot');
+
 function findSavedFile(command: ScriptCommand): string | undefined {
   const { words, locate } = command;
-  const at = words.findIndex((word, index) => word === 'save' && words[index - 1] === 'snapshot');
-  if (at < 0 || /^(?:echo|printf|log\w*|ssh|consul|vault|bao|nomad)$/u.test(programOf(command))) {
+  const at = findSave(command);
+  if (at < 0) {
     return undefined;
   }
   const args = words.slice(at + 1).flatMap((word) => /^(--dir)=(.*)/u.exec(word)?.slice(1) ?? word);

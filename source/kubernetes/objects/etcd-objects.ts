@@ -29,14 +29,15 @@ import { ValuePages } from './value-pages.js';
 /** The keys of a range: one key, or everything with a prefix. */
 export function keysOf(
   root: ByteString,
-  { kind, namespace, name }: ObjectRange,
+  { kind, namespace, name, namePrefix = '' }: ObjectRange,
 ): { readonly from: ByteString; readonly to: ByteString } {
   const directory = root + toKey(kind.directory);
   const parent =
     kind.isNamespaced && namespace !== undefined ? `${directory}${toKey(namespace)}/` : directory;
   const isOne = name !== undefined && (namespace !== undefined || !kind.isNamespaced);
   const key = isOne ? parent + toKey(name) : undefined;
-  return key === undefined ? { from: parent, to: prefixEnd(parent) } : { from: key, to: keyAfter(key) };
+  const prefix = parent + toKey(namePrefix);
+  return key === undefined ? { from: prefix, to: prefixEnd(prefix) } : { from: key, to: keyAfter(key) };
 }
 
 const toKey = (text: string): ByteString => fromBytes(Buffer.from(text));

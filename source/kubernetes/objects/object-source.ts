@@ -9,6 +9,8 @@ export interface ObjectRange {
   /** undefined for all namespaces, and for kinds that have none. */
   readonly namespace?: string | undefined;
   readonly name?: string | undefined;
+  /** Narrows the objects of one namespace to the names with this beginning. */
+  readonly namePrefix?: string | undefined;
 }
 
 /** An object as it is stored: `describeValue` decodes its value. */

@@ -62,6 +62,7 @@ type OfEtcd =
 type OfKubernetes =
   | 'api-server'
   | 'api-services'
+  | 'backup-cronjobs'
   | 'bypass'
   | 'certificate-requests'
   | 'controller-work'

@@ -8,6 +8,7 @@ import { snapshotCommand } from '../../../source/commands/snapshot/snapshot.js';
 import type { HostEtcd } from '../../../source/etcd/distributions/installation.js';
 import { formatBackupName, parseBackupName } from '../../../source/etcd/snapshots/backup-name.js';
 import { machineHostFiles } from '../../../source/host/host-files.js';
+import { parseCronSchedule } from '../../../source/host/jobs/calendar.js';
 import { readBackups } from '../../../source/triage/collect/backups/backup-directories.js';
 import { LocalEvidence } from '../../../source/triage/collect/backups/local-evidence.js';
 import { findLastBackup } from '../../../source/triage/evidence/backups/backups.js';
@@ -190,7 +191,14 @@ test('the snapshots of k3s are found where its configuration puts them', async (
       { cluster: { clusterId: 1n }, rescues: [], client: undefined },
       Date.now(),
     );
-  const none = { path: '/data/snapshots', newest: undefined, usualGapMs: undefined, problem: undefined };
+  const schedule = parseCronSchedule('0 */12 * * *', undefined);
+  const none = {
+    path: '/data/snapshots',
+    newest: undefined,
+    usualGapMs: undefined,
+    problem: undefined,
+    schedule,
+  };
   assert.deepEqual(await read(), [none]);
 
   await mkdir(join(root, 'data/snapshots'), { recursive: true });
@@ -209,7 +217,9 @@ test('the snapshots of k3s are found where its configuration puts them', async (
   const reason = directories[0]?.damaged?.reason ?? '';
   assert.match(reason, /incomplete: it has 9000 bytes/u);
   const damaged = { path: '/data/snapshots/etcd-snapshot-m1-36', reason };
-  assert.deepEqual(directories, [{ ...none, newest, damaged, usualGapMs: 12 * hourMs }]);
+  assert.deepEqual(directories, [
+    { ...none, newest, damaged, usualGapMs: 12 * hourMs, longestGapMs: 12 * hourMs },
+  ]);
 
   // The recovery needs the snapshot when no member responds.
   const local = new LocalEvidence({

@@ -2,6 +2,7 @@ import type { KeyFault, KubeconfigEvidence } from '../../../source/triage/eviden
 import type { KubernetesRule } from '../../../source/triage/rules/kubernetes/judge.js';
 import { clusterOf, memberId, memberOf, silentMember, withStatus } from '../triage/cluster-evidence.js';
 import { aloneAndDown } from '../triage/start-causes.js';
+import { backupCronJob, backupRun } from './backup-cronjobs.js';
 import { encryptValue, type TestProvider, testKey } from './encryption.js';
 import type { FakeKubernetes } from './fake-kubernetes.js';
 import {
@@ -292,6 +293,10 @@ export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKuberne
       }),
     }),
     kubernetesWith([], { files: masterFiles, etcd: aloneAndDown }),
+  ],
+  'backup-cronjobs': [
+    kubernetesWith([backupCronJob(), ...backupRun(35, 1, 'Error: context deadline exceeded')]),
+    kubernetesWith([backupCronJob()]),
   ],
   bypass: [
     kubernetesWith([], {

@@ -391,7 +391,12 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
     withVersions('3.5.5', '3.5.5', '3.5.5'),
     withVersions('3.6.4', '3.6.4', '3.6.4'),
   ],
-  backups: [withBackup(4, 3_600_000), withBackup(undefined, undefined), withFutureBackup()],
+  backups: [
+    withBackup(4, 3_600_000),
+    withBackup(undefined, undefined),
+    withFutureBackup(),
+    withFailedBackupUnit(),
+  ],
   'backup-store': [
     withStore({}, { kind: 'not-asked' }),
     withStore({
@@ -514,6 +519,15 @@ function withStore(
   const contents = state.kind === 'read' ? read : undefined;
   return clusterOf(membersOf(3), {
     stores: [{ name: storeUrl, uploader: 'kops', isMain: true, state, contents }],
+  });
+}
+
+function withFailedBackupUnit(): ClusterEvidence {
+  const error = 'Error: context deadline exceeded';
+  const output = { lastLine: error, errorLine: error, savedPath: undefined };
+  const lastRun = { startedAtMs: probedAtMs - 600_000, hasFailed: true, exitCode: 1, output };
+  return clusterOf(membersOf(3), {
+    backupUnits: [{ name: 'etcd-backup.service', usesEtcdscope: false, directories: [], lastRun }],
   });
 }
 

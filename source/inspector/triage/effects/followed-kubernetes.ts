@@ -14,6 +14,7 @@ import {
   countNodes,
   countPods,
   countWorkloads,
+  createOutputReader,
   type HostObservations,
   type ObjectEvidence,
   ObjectReader,
@@ -83,6 +84,7 @@ export class FollowedKubernetes {
   readonly #reader: ObjectReader;
   /** Undefined for a file. */
   readonly #heartbeats: Heartbeats | undefined;
+  readonly #readOutput = createOutputReader(() => createHostPorts(this.#services, this.#etcd).host);
   #etcd: ClusterEvidence;
   #hostObservations: (HostObservations & Pick<KubernetesEvidence, 'kubeletError'>) | undefined;
   #evidence: KubernetesEvidence | undefined;
@@ -268,7 +270,7 @@ export class FollowedKubernetes {
     if (!withWorkloads) {
       return { objects: first, pods: undefined };
     }
-    const later = await readLaterEvidence(reader, first);
+    const later = await readLaterEvidence(reader, first, this.#readOutput);
     const pods = await readPodsSoFar(reader, podsMax);
     // An unfinished read has no changes yet, so its pods are judged as of its start. They may have started since.
     const then = pods.isUnfinished === true ? start : first;

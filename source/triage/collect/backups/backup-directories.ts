@@ -1,4 +1,4 @@
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { errorCode } from '../../../../node-core/shared/disk-error.js';
 import { errorMessage } from '../../../../node-core/shared/error-message.js';
 import { filterAsync } from '../../../base/collections.js';
@@ -19,9 +19,13 @@ import { findNewestSnapshot, type OwnerCheck } from '../../../etcd/snapshots/lis
 import { openSnapshotFile } from '../../../etcd/snapshots/snapshot-file.js';
 import { expandPlace } from '../../../host/expand-place.js';
 import type { HostFiles } from '../../../host/host-files.js';
-import { findJobDirectories } from '../../../host/jobs/backup-jobs.js';
+import { findJobDirectories, listBackupJobs } from '../../../host/jobs/backup-jobs.js';
+import { parseCronSchedule, type Schedule } from '../../../host/jobs/calendar.js';
+import { readLastUnitRun } from '../../../host/jobs/last-run.js';
+import { readTimeZone } from '../../../host/jobs/scheduled-jobs.js';
 import { scaleTimeout } from '../../../host/probe-budget.js';
-import { findBackupAgeMaxMs } from '../../evidence/backups/backups.js';
+import { isOverdue, isScheduled } from '../../evidence/backups/backups.js';
+import type { BackupUnit } from '../../evidence/backups/runs.js';
 import type { BackupDirectory } from '../../evidence/cluster/evidence.js';
 import type { EarlierCheck } from '../../evidence/data-directories/earlier-data.js';
 
@@ -61,23 +65,72 @@ export async function readBackups(
   for (const path of new Set([...directories, own, ofKubespray].filter((each) => each !== undefined))) {
     onRead?.(path);
     const actualPath = directories.includes(path) ? path : await host.actualPath(path);
-    found.push(await read(path, actualPath));
+    const schedule = path === own ? await readRancherSchedule(host, etcd) : [];
+    found.push(addSchedule(await read(path, actualPath), schedule));
   }
-  const ofJobs = etcd === undefined ? [] : await findJobDirectories(host);
-  for (const { path, expectsBackup } of ofJobs) {
+  // A host without a member may save the backups of a remote cluster, in a directory that is known to have them.
+  const ofJobs = etcd === undefined && found.length === 0 ? [] : await findJobDirectories(host);
+  for (const { path, expectsBackup, schedule } of ofJobs) {
     onRead?.(path);
     const actualPath = await host.actualPath(path).catch(() => undefined);
-    if (actualPath !== undefined && !found.some((each) => [path, actualPath].includes(each.path))) {
-      const directory = await read(path, actualPath);
+    const known = findDirectory(found, path, actualPath);
+    if (known !== undefined) {
+      found[found.indexOf(known)] = addSchedule(known, schedule);
+    } else if (actualPath !== undefined && etcd !== undefined) {
+      const directory = addSchedule(await read(path, actualPath), schedule);
       found.push(...(expectsBackup || hasUsefulBackup(directory, nowMs, isDown) ? [directory] : []));
     }
   }
   return found;
 }
 
+const findDirectory = (all: readonly BackupDirectory[], path: string, actualPath: string | undefined) =>
+  all.find((each) => [path, actualPath].includes(resolve(each.path)));
+
+const addSchedule = (directory: BackupDirectory, schedule: Schedule): BackupDirectory =>
+  schedule.length === 0
+    ? directory
+    : { ...directory, schedule: [...(directory.schedule ?? []), ...schedule] };
+
+/** An old backup is a fault only if a schedule says so. Otherwise the job may keep its backups elsewhere. */
 const hasUsefulBackup = (directory: BackupDirectory, nowMs: number, isDown: boolean): boolean =>
-  directory.newest !== undefined &&
-  (isDown || nowMs - directory.newest.savedAtMs <= findBackupAgeMaxMs(directory));
+  directory.newest !== undefined && (isDown || isScheduled(directory) || !isOverdue(directory, nowMs));
+
+async function readRancherSchedule(host: HostFiles, etcd: HostEtcd | undefined): Promise<Schedule> {
+  const { rancherProgram } = distributionOf(etcd?.installation);
+  if (rancherProgram === undefined) {
+    return [];
+  }
+  const cron = (await readRancherFlags(host, rancherProgram)).get('etcd-snapshot-schedule-cron');
+  return parseCronSchedule(cron ?? '0 */12 * * *', await readTimeZone(host));
+}
+
+/**
+ * Reads the last run of each enabled timer that saves snapshots.
+ * @param etcd without a member on this host, only the services that save into one of `backups` count
+ */
+export async function readBackupUnits(
+  host: HostFiles,
+  etcd: HostEtcd | undefined,
+  backups: readonly BackupDirectory[],
+): Promise<readonly BackupUnit[]> {
+  const units = new Map<string, BackupUnit>();
+  const jobs = etcd === undefined && backups.length === 0 ? [] : await listBackupJobs(host);
+  for (const { unit: name, schedule, directories: all, usesEtcdscope } of jobs) {
+    const directories: BackupUnit['directories'][number][] = [];
+    for (const { path, expectsBackup } of all) {
+      const known = findDirectory(backups, path, await host.actualPath(path).catch(() => undefined));
+      directories.push(...(known === undefined ? [] : [{ path: known.path, expectsBackup }]));
+    }
+    if (name !== undefined && schedule.length > 0 && (etcd !== undefined || directories.length > 0)) {
+      const lastRun = await readLastUnitRun(host, name.replace(/\.service$/u, ''));
+      if (lastRun !== undefined) {
+        units.set(name, { name, lastRun, directories, usesEtcdscope });
+      }
+    }
+  }
+  return [...units.values()];
+}
 
 /** Samples the cluster's history at most once, and only if ids and members do not decide. */
 export function createOwnerCheck(owner: Owner): OwnerCheck {
@@ -116,7 +169,7 @@ async function readDirectory(
 ): Promise<BackupDirectory> {
   try {
     const found = await findNewestSnapshot(actualPath, isOwn, nowMs, isEarlier);
-    const { usualGapMs, futureDated, damaged } = found;
+    const { usualGapMs, longestGapMs, futureDated, damaged } = found;
     const toShown = (file: string): string => path + file.slice(actualPath.length);
     const toBackup = (file: typeof found.file): BackupDirectory['newest'] =>
       file && {
@@ -132,6 +185,7 @@ async function readDirectory(
       path: directory,
       newest: toBackup(found.file),
       usualGapMs,
+      longestGapMs,
       problem: undefined,
       ...future,
       ...(damaged && { damaged: { ...damaged, path: toShown(damaged.path) } }),

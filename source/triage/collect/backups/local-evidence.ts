@@ -17,7 +17,7 @@ import { ignoreFailedReads } from '../../../host/failed-reads.js';
 import { type HostFiles, openHost } from '../../../host/host-files.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { observe, observeOrDefault } from '../../../host/observe.js';
-import { collectGaps, hasEtcdGaps } from '../../../host/probe-budget.js';
+import { collectGaps, hasEtcdGaps, ignoreGaps } from '../../../host/probe-budget.js';
 import { findValue } from '../../../host/probe-result.js';
 import type { BackupDirectory, ClusterEvidence, SeenCluster } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
@@ -52,7 +52,10 @@ export interface LocalEvidenceOptions {
   readonly client?: EtcdClient;
 }
 
-type EarlierState = Pick<ClusterEvidence, 'seenBefore' | 'backups' | 'backupsToRestore' | 'lastSnapshot'>;
+type EarlierState = Pick<
+  ClusterEvidence,
+  'seenBefore' | 'backups' | 'backupUnits' | 'backupsToRestore' | 'lastSnapshot'
+>;
 
 interface SnapshotRequest {
   readonly clusterId: bigint | undefined;
@@ -316,7 +319,9 @@ export class LocalEvidence {
       now !== undefined || evidence.clusterId === undefined ? await this.findKnown(evidence) : undefined;
     const seenBefore = now && (await this.#compare(evidence, now, before).catch(() => undefined));
     const directories = [this.#options.backups, before?.backups].filter((path) => path !== undefined);
-    const backups = await this.#readBackups(evidence, before, seenBefore, directories).catch(() => []);
+    const host = openHost(this.#options.environment);
+    const backups = await this.#readBackups(host, evidence, before, seenBefore, directories).catch(() => []);
+    const backupUnits = await this.#readBackupUnits(host, evidence, backups);
     const { clusterId } = seenBefore ?? evidence;
     const client = seenBefore === undefined ? this.#options.client : undefined;
     const [last] =
@@ -326,6 +331,7 @@ export class LocalEvidence {
     return {
       seenBefore,
       backups,
+      ...(backupUnits.length > 0 && { backupUnits }),
       ...(last && { lastSnapshot: { path: last.path, savedAtMs: last.savedAtMs } }),
     };
   }
@@ -354,7 +360,19 @@ export class LocalEvidence {
     return findValue(await observe('reading the saved snapshots', this.#readingSnapshots, timeoutMs));
   }
 
+  /** The journal is optional: without it, the age of the backups shows a failing job later. */
+  async #readBackupUnits(host: HostFiles, evidence: ClusterEvidence, backups: readonly BackupDirectory[]) {
+    // A job's script may be on the file system that hangs.
+    if (this.#reading !== undefined) {
+      return [];
+    }
+    const { readBackupUnits } = await import('./backup-directories.js');
+    const reading = ignoreGaps(() => readBackupUnits(host, findHostEtcd(evidence), backups));
+    return findValue(await observe('reading the runs of the backup jobs', reading)) ?? [];
+  }
+
   async #readBackups(
+    host: HostFiles,
     evidence: ClusterEvidence,
     known: KnownCluster | undefined,
     seen: SeenCluster | undefined,
@@ -376,7 +394,7 @@ export class LocalEvidence {
     // A backup share that has gone stale must not keep a repair from running.
     const reading = ignoreFailedReads(() =>
       readBackups(
-        openHost(this.#options.environment),
+        host,
         directories,
         findHostEtcd(evidence),
         { ...owner, client: owner.isReplaced ? undefined : this.#options.client },

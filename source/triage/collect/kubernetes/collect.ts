@@ -26,6 +26,7 @@ import { identifyWorkload } from '../../evidence/kubernetes/names.js';
 import { awaitUntil } from '../await-until.js';
 import { examineServices } from '../start/supervisor/kubelet.js';
 import { readBackends } from './backends.js';
+import { createOutputReader, type OutputReader, readBackupCronJobs } from './backup-cronjobs.js';
 import { readEssentials } from './essentials.js';
 import { examineApiServer } from './host/api-server/examine.js';
 import { probeKubelets } from './host/api-server/kubelets.js';
@@ -148,7 +149,11 @@ export async function collectKubernetesEvidence(ports: ProbePorts): Promise<Kube
     readObjectEvidence(reader, ports.podsMax, { probedAtMs }).then(async (first) => {
       // The survey reuses the last read of a kind, so each kind is read in the system namespaces first.
       const [rest, pods] = await Promise.all([
-        readLaterEvidence(reader, first),
+        readLaterEvidence(
+          reader,
+          first,
+          createOutputReader(() => ports.host),
+        ),
         readAllPods(reader, ports.workMax ?? readMax.pods),
       ]);
       return { ...first, ...rest, ...(await readWorkEvidence(reader, first, pods, ports.workMax)) };
@@ -426,12 +431,17 @@ export async function readShortWorkloads(reader: ObjectReader, namespace?: strin
 }
 
 /** Collects the evidence that the inspector's first verdict does not wait for. */
-export async function readLaterEvidence(reader: ObjectReader, objects: ObjectEvidence) {
-  const [workloads, essentials] = await Promise.all([
+export async function readLaterEvidence(
+  reader: ObjectReader,
+  objects: ObjectEvidence,
+  readOutput: OutputReader,
+) {
+  const [workloads, essentials, backupCronJobs] = await Promise.all([
     readSystemWorkloads(reader, objects),
     readEssentials(reader),
+    readBackupCronJobs(reader, readOutput),
   ]);
-  return { workloads, essentials };
+  return { workloads, essentials, backupCronJobs };
 }
 
 /** Collects the evidence that is in the pods and workloads of all namespaces. */

@@ -51,6 +51,8 @@ export interface StoreContents {
   readonly oldestAtMs?: number | undefined;
   /** The usual time between two backups of a series. Undefined when there are too few to say. */
   readonly usualGapMs?: number | undefined;
+  /** The longest recent time between two backups of that series. */
+  readonly longestGapMs?: number | undefined;
   /** The files of etcd-manager's `control/` that are missing or empty. */
   readonly lostFiles: readonly ControlFile[];
   /** The lost files that exist, but are empty. */

@@ -7,11 +7,13 @@ import type { LoadSample } from '../../../etcd/metrics/load-history.js';
 import type { MemberMetrics } from '../../../etcd/metrics/member-metrics.js';
 import type { OlderData } from '../../../etcd/snapshots/older-data.js';
 import type { ClockEvidence } from '../../../host/clock/judge-clock.js';
+import type { Schedule } from '../../../host/jobs/calendar.js';
 import type { OldWal } from '../../../host/member-data/old-wal.js';
 import type { StoredCluster } from '../../../host/member-data/stored-cluster.js';
 import type { PlannedMount } from '../../../host/mount-tables.js';
 import type { ProbeResult } from '../../../host/probe-result.js';
 import type { LeaseCount } from '../../../keyspace/leases/pile.js';
+import type { BackupUnit } from '../backups/runs.js';
 import type { StoreEvidence } from '../backups/stores.js';
 import type { ChangedFiles } from '../configuration/changed-files.js';
 import type { MissedListener, RepairJournal, Services } from '../host/evidence.js';
@@ -110,6 +112,8 @@ export interface ClusterEvidence {
   readonly seenBefore?: SeenCluster | undefined;
   /** The directories on this host that are known to get backups of the cluster. */
   readonly backups?: readonly BackupDirectory[] | undefined;
+  /** The backup services of this host whose last run is known. */
+  readonly backupUnits?: readonly BackupUnit[] | undefined;
   /** The result of reading the damaged files of this host's member. Only `recover` takes the time for it. */
   readonly salvageTrial?: SalvageTrial | undefined;
   /** The known directories and saved snapshots, for a recovery guide. No rule judges them. */
@@ -186,6 +190,10 @@ export interface BackupDirectory {
   readonly ofEarlierCluster?: BackupDirectory['newest'];
   /** The usual time between two backups in milliseconds. Undefined when there are too few to say. */
   readonly usualGapMs: number | undefined;
+  /** The longest recent time between two backups. */
+  readonly longestGapMs?: number | undefined;
+  /** The times at which a job of this host saves a backup here. */
+  readonly schedule?: Schedule | undefined;
   /** The path of a file that is dated in the future. It does not count as the newest. */
   readonly futureDated?: string;
   /** A damaged backup that is newer than `newest`. `reason` is a clause. */

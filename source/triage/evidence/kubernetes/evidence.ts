@@ -5,6 +5,7 @@ import type { RunEnd } from '../../../host/logs/run-end.js';
 import type { WritersCheck } from '../../../keyspace/history/timeline/timeline.js';
 import type { StorageSurvey } from '../../../keyspace/storage/kind-storage.js';
 import type { StoredObject } from '../../../kubernetes/objects/object-source.js';
+import type { BackupCronJob } from '../backups/runs.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import type { RepeatedError } from '../logs/evidence.js';
 import type { Firewall } from '../network/firewall.js';
@@ -40,6 +41,8 @@ export interface KubernetesEvidence {
   readonly nodes: ReadObjects<NodeEvidence>;
   /** Pods of `kube-system` and of the namespaces of network plugins that are unhealthy. */
   readonly pods: ReadObjects<PodEvidence>;
+  /** Missing in the inspector's first verdict. */
+  readonly backupCronJobs?: readonly BackupCronJob[] | undefined;
   /** The mirror pods of all masters, healthy or not, among the pods that were read. */
   readonly controlPlanePods?: readonly ControlPlanePod[] | undefined;
   /** Workloads of the system namespaces that have lacked pods for a while. Missing in the inspector's first verdict. */

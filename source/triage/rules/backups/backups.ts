@@ -4,18 +4,21 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { onExamined, type TypedCommand, withoutCluster } from '../../../messages/typed-command.js';
 import {
   ageMaxMs,
+  describeAgeLimit,
   describeBackupAge,
   describeSnapshotAge,
-  findBackupAgeMaxMs,
   findLastBackup,
   findNewestBackup,
+  isOverdue,
+  isScheduled,
 } from '../../evidence/backups/backups.js';
 import { findNewestStored } from '../../evidence/backups/stores.js';
 import type { BackupDirectory, ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { formatFacts, listFacts } from '../../evidence/facts.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { judgeBackupUnits } from './runs.js';
 
-const codes = ['backup-dated-in-future', 'backup-too-old', 'no-good-backup'] as const;
+const codes = ['backup-dated-in-future', 'backup-job-failed', 'backup-too-old', 'no-good-backup'] as const;
 type Code = (typeof codes)[number];
 export const backupsRule = defineRule('backups', 'storage', codes, judgeBackups);
 
@@ -27,7 +30,7 @@ export function judgeBackups(evidence: ClusterEvidence): readonly Verdict<Code>[
   const lastMs = findLastBackup({ ...evidence, backupsToRestore: [] })?.savedAtMs;
   const isNewest = seenBefore === undefined && (lastSnapshot?.savedAtMs ?? 0) > (lastMs ?? 0);
   const snapshot = isNewest ? lastSnapshot : undefined;
-  const regular = judgeDirectories(evidence, snapshot);
+  const regular = [...judgeBackupUnits(evidence), ...judgeDirectories(evidence, snapshot)];
   // A single snapshot does not show that a backup job works, so it must not stand in for a finding about the job.
   const isJobInDoubt =
     regular.some(({ severity }) => severity !== 'ok') || (stores.length > 0 && lastMs === undefined);
@@ -63,7 +66,19 @@ function judgeDirectories(
   if (stored !== undefined && stored.savedAtMs > newest.newest.savedAtMs) {
     return misdated;
   }
-  return [...misdated, judgeAge(newest, newest.newest, snapshot, probedAtMs)];
+  const scheduled = backups.filter(isScheduled);
+  // A newer backup in another directory must not hide a job that has stopped.
+  const stopped = findNewestBackup(scheduled.filter((each) => isOverdue(each, probedAtMs)));
+  if (stopped?.newest !== undefined && stopped !== newest) {
+    const verdict = judgeAge(stopped, stopped.newest, undefined, probedAtMs);
+    const title = `the last backup in ${safeText(stopped.path)} is ${describeBackupAge(stopped.newest, probedAtMs)}`;
+    const why = `its job has stopped, and only the backups in ${safeText(newest.path)} have later writes`;
+    return [...misdated, { ...verdict, title, why }];
+  }
+  // Next to a job that works, two or three backups in another directory were probably saved by hand.
+  const isManual = scheduled.length > 0 && !isScheduled(newest) && newest.usualGapMs === undefined;
+  const judged = isManual ? { ...newest, longestGapMs: undefined } : newest;
+  return [...misdated, judgeAge(judged, newest.newest, snapshot, probedAtMs)];
 }
 
 function judgeDates({ path, futureDated }: BackupDirectory): Verdict<Code> | undefined {
@@ -91,7 +106,7 @@ function judgeAge(
 ): Verdict<Code> {
   const title = `the last ${snapshot === undefined ? '' : 'regular '}backup is ${describeBackupAge({ savedAtMs, state }, probedAtMs)}`;
   const file = [`${safeText(path)}, ${state}`, ...describeDamaged(directory)];
-  if (probedAtMs - savedAtMs <= findBackupAgeMaxMs(directory)) {
+  if (!isOverdue(directory, probedAtMs)) {
     return { ...reportOk(title), why: formatFacts(file) };
   }
   return {
@@ -99,14 +114,11 @@ function judgeAge(
     code: 'backup-too-old',
     title,
     why: describeRisk('everything that was written after this backup is lost too', snapshot, probedAtMs),
-    evidence: listFacts(file, describeInterval(directory.usualGapMs)),
+    evidence: listFacts(file, describeAgeLimit(directory, savedAtMs)),
     next: 'save a backup now, and read the log of the backup job to find out why it has saved no newer backup',
     commands: [saveCommand(directory)],
   };
 }
-
-export const describeInterval = (usualGapMs: number | undefined): string =>
-  usualGapMs === undefined ? '' : `the usual interval is ${formatAge(usualGapMs)}`;
 
 export const saveCommand = ({ path }: Pick<BackupDirectory, 'path'>): TypedCommand =>
   onExamined('snapshot', 'save', '--dir', path);

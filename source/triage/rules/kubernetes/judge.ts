@@ -16,6 +16,7 @@ import { type CodeOf, type KubernetesVerdict, runRule } from '../rule.js';
 import { addKubectlTarget } from '../steps/kubectl-target.js';
 import { addRestartNote } from '../steps/restart-note.js';
 import { stopMemberFirst } from '../steps/stop-first.js';
+import { backupCronJobsRule } from './backup-cronjobs.js';
 import { bypassRule } from './bypass.js';
 import { etcdRule } from './etcd.js';
 import { hostClockRule } from './host/clock.js';
@@ -35,7 +36,7 @@ const earlierLinks = [
   { id: 'consensus', rules: [etcdRule] },
 ] as const;
 
-const risks = [upgradeRule, bypassRule, largeObjectsRule, coverageRule, readingRule];
+const risks = [upgradeRule, bypassRule, backupCronJobsRule, largeObjectsRule, coverageRule, readingRule];
 
 export const kubernetesRules = [...earlierLinks, ...links, { rules: risks }].flatMap(({ rules }) => [
   ...rules,

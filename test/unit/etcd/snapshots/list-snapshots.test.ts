@@ -124,7 +124,7 @@ test('the directory of a job is judged if the job must leave a backup there, or 
   t.after(() => host.remove());
   await host.write({
     '/etc/cron.d/etcd':
-      '@daily root etcdctl snapshot save /daily/a.db\n@monthly root etcdctl snapshot save /rare/a.db\n',
+      '@daily root etcdctl snapshot save /daily/a.db\n@reboot root etcdctl snapshot save /rare/a.db\n',
     '/rare/a.db': '',
   });
   const rare = join(host.root, 'rare/a.db');

@@ -11,7 +11,7 @@ import type { Bucket, ListedObject, StoreSettings } from '../../../../etcd/s3/bu
 import { formatS3Url } from '../../../../etcd/s3/location.js';
 import { openBucket } from '../../../../etcd/s3/open-bucket.js';
 import { S3Error } from '../../../../etcd/s3/s3-error.js';
-import { findUsualInterval, managerFile } from '../../../../etcd/snapshots/list-snapshots.js';
+import { managerFile, measureGaps } from '../../../../etcd/snapshots/list-snapshots.js';
 import { isFutureDated } from '../../../../etcd/snapshots/retention.js';
 import { openHost } from '../../../../host/host-files.js';
 import {
@@ -71,8 +71,6 @@ const keyCodes = [
 /** Retries end early, so that a refused connection is reported with its reason, and not as a timeout. */
 const retryMs = 300;
 const seriesMax = 16;
-/** Older backups are thinned out, so only the newest show the interval. */
-const backupsForInterval = 8;
 
 /**
  * Lists a store's backups, and looks at its control files and lifecycle rules. It reads only parts of the newest backups.
@@ -138,7 +136,7 @@ export async function readStore(
     ofOtherCluster: listed.filter((each) => !isOwn(each)).map(toUploaded)[0],
     ofEarlierCluster: earlier?.backups.map(toUploaded)[0],
     oldestAtMs: backups.at(-1)?.savedAtMs,
-    usualGapMs: findUsualInterval(longest.slice(0, backupsForInterval).map(({ savedAtMs }) => savedAtMs)),
+    ...measureGaps(longest.map(({ savedAtMs }) => savedAtMs)),
     lostFiles: controlObjects.flatMap(({ name, object }) => (object?.bytes ? [] : name)),
     emptyFiles: controlObjects.flatMap(({ name, object }) => (object?.bytes === 0 ? name : [])),
     threats: rules && [

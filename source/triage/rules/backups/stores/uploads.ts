@@ -3,7 +3,7 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../../base/text/sentence.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
 import { hostCommand, shellCommand, withoutCluster } from '../../../../messages/typed-command.js';
-import { findBackupAgeMaxMs } from '../../../evidence/backups/backups.js';
+import { describeAgeLimit, findAgeLimit } from '../../../evidence/backups/backups.js';
 import {
   findSeries,
   type StoreContents,
@@ -16,7 +16,7 @@ import type { Facts } from '../../../evidence/facts.js';
 import { findHostEtcd } from '../../../evidence/host/own-member.js';
 import type { Advice } from '../../../result/finding.js';
 import { reportOk, reportUnknown, type Verdict } from '../../rule.js';
-import { describeInterval, saveCommand } from '../backups.js';
+import { saveCommand } from '../backups.js';
 
 export const uploadCodes = [
   'upload-damaged',
@@ -80,9 +80,10 @@ export function judgeUploads(
   }
   const title = `the last backup in ${url} is ${formatAge(evidence.probedAtMs - newest.savedAtMs)} old`;
   // k3s keeps so few uploads for all nodes together that only the local backups may show the interval.
-  const usualGapMs = contents.usualGapMs ?? directories.find((each) => isOfUploader(each, store))?.usualGapMs;
-  if (contents.checkedAtMs - newest.savedAtMs > findBackupAgeMaxMs({ usualGapMs })) {
-    return warn('upload-too-old', title, [safeText(newest.path), describeInterval(usualGapMs)]);
+  const local = directories.find((each) => isOfUploader(each, store));
+  const rhythm = contents.usualGapMs === undefined ? (local ?? contents) : contents;
+  if (contents.checkedAtMs > findAgeLimit(rhythm, newest.savedAtMs).atMs) {
+    return warn('upload-too-old', title, [safeText(newest.path), describeAgeLimit(rhythm, newest.savedAtMs)]);
   }
   if (contents.unread !== undefined) {
     return reportUnknown(`the last backup in ${url}`, safeText(dropPeriod(contents.unread)), '');
