@@ -274,6 +274,7 @@ export async function readObjectEvidence(reader: ObjectReader, podsMax: number, 
     ...heartbeats,
     ...extensions,
     pods: { ...pods, items },
+    failedPods: pods.items.filter(({ isOver }) => isOver).length,
     controlPlanePods,
     namespaces,
     certificateRequests,
@@ -410,6 +411,7 @@ function readPods(reader: ObjectReader, podsMax: number) {
       const isOver = textAt(object, 'status', 'phase') === 'Failed';
       const isHealthy = podTable.isHealthy(object, Number.POSITIVE_INFINITY);
       return {
+        isOver,
         unhealthy: isOver || isHealthy ? undefined : { object, pod: readPod(object, stored) },
         healthyWorkload: isHealthy ? identifyWorkload(stored) : undefined,
         mirror: readControlPlanePod(object, stored),

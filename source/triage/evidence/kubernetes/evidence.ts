@@ -41,6 +41,8 @@ export interface KubernetesEvidence {
   readonly nodes: ReadObjects<NodeEvidence>;
   /** Pods of `kube-system` and of the namespaces of network plugins that are unhealthy. */
   readonly pods: ReadObjects<PodEvidence>;
+  /** The number of pods of these namespaces in the phase Failed. They are neither in `pods.items` nor healthy. */
+  readonly failedPods?: number | undefined;
   /** Missing in the inspector's first verdict. */
   readonly backupCronJobs?: readonly BackupCronJob[] | undefined;
   /** The mirror pods of all masters, healthy or not, among the pods that were read. */

@@ -56,8 +56,10 @@ function judgeSystemPods(evidence: KubernetesEvidence): readonly Verdict<Code>[]
   const missing = judgeSystemWorkloads(evidence);
   if (pods.length === 0 && missing.length === 0) {
     const { read, undecoded = 0, items } = evidence.pods;
-    const healthy = read - undecoded - items.length;
-    return healthy === 0 ? [] : [reportOk(`${formatCount(healthy, 'system pod')} healthy`)];
+    const { failedPods = 0 } = evidence;
+    const healthy = read - undecoded - items.length - failedPods;
+    const failed = failedPods === 0 ? '' : `, ${formatNumber(failedPods)} failed earlier`;
+    return healthy === 0 ? [] : [reportOk(`${formatCount(healthy, 'system pod')} healthy${failed}`)];
   }
   // Pods of one workload have the same problem. A message may name the pod, and so differ.
   const groups = listGroups(pods, (pod) => `${identifyWorkload(pod)} ${pod.status}`);

@@ -89,3 +89,9 @@ test('a CronJob whose Job hangs is overdue after three due times', async () => {
   assert.equal(await judge({ ...hanging(250), spec: { schedule: '@daily' } }, []), '');
   assert.equal(await judge({ metadata: { creationTimestamp: ago(30) } }, []), '');
 });
+
+test('failed system pods change no verdict, and are not counted as healthy', async () => {
+  const findTitle = async (objects: readonly FakeObject[]) =>
+    (await judgeFake(kubernetesWith(objects), nowMs)).find(({ code }) => code === 'system-pods-ok')?.title;
+  assert.equal(await findTitle(failed), `${await findTitle([])}, 1 failed earlier`);
+});

@@ -164,11 +164,11 @@ function totalRow(
   if (!census?.total || severity === 'unknown' || rowWidth(row) >= totalWidth || width < totalWidth + 8) {
     return row;
   }
-  const { read, unhealthy, total } = census;
+  const { read, unhealthy, superseded = 0, total } = census;
   const gauge = gaugeRow(
     [
       [unhealthy / total, 'warning'],
-      [(read - unhealthy) / total, 'ok'],
+      [(read - unhealthy - superseded) / total, 'ok'],
     ],
     width - totalWidth,
   );
