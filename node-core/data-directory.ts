@@ -159,7 +159,7 @@ async function requireUsable(
   const isAlone = config.peers === undefined && !config.consent.forcesNewCluster;
   if (found.kind === 'restored' && found.cluster.members.length > 1 && isAlone) {
     throw new ConfigError(
-      `${directory} was restored for a cluster of ${found.cluster.members.length} members: start each with the --initial-cluster of the restore, or this one alone with --force-new-cluster`,
+      `${directory} was restored for a cluster of ${found.cluster.members.length} members: start each with the --initial-cluster of the restore, or copy the directory, and then start this one alone with --force-new-cluster`,
     );
   }
   const own = await disk.list(member);

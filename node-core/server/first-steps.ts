@@ -91,7 +91,7 @@ export class FirstSteps {
     if (!this.#isOnlyVoter()) {
       throw new DataDirectoryError(
         `${options.dataDirectory} belongs to a cluster of several members: start it with its --initial-cluster, or with --experimental-cluster. ` +
-          'If the others are stopped permanently, --force-new-cluster removes them',
+          'If the others are stopped permanently, copy the directory, and then remove them with --force-new-cluster',
       );
     }
     driver.runOnNode((node) => node.campaign());

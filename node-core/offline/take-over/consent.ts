@@ -35,10 +35,17 @@ export async function requireConsent(places: EtcdPlaces, consent: Consent): Prom
     throw new TakeOverError(
       `${directory} has the data of an etcd that may still be running: ${await describeData({ ...places, ...etcd })}. ` +
         `Once that etcd is stopped permanently${isShared ? ', and the other members, too' : ''}, take its data over: ` +
-        `etcdscope node ${flags}. ${isOneWay ? 'Copy the directory before, because etcd 3.4 cannot start there afterwards. ' : ''}` +
+        `etcdscope node ${flags}. ${adviseCopy(isOneWay, isShared)}` +
         `To only inspect it: ${formatOwnCommand('none', 'open', directory)}`,
     );
   });
+}
+
+function adviseCopy(isOneWay: boolean, isShared: boolean): string {
+  if (isOneWay) {
+    return 'Copy the directory before, because etcd 3.4 cannot start there afterwards. ';
+  }
+  return isShared ? 'Copy the directory before, because --force-new-cluster cannot be undone. ' : '';
 }
 
 function requireMember({ voters, learners, identity }: EtcdLog, { member }: EtcdPlaces): void {

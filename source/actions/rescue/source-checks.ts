@@ -3,8 +3,8 @@
 import { safeText } from '../../base/text/safe-text.js';
 import { machineHostFiles } from '../../host/host-files.js';
 import { findSecondWal } from '../../host/member-data/second-wal.js';
-import { message, setting, type Text } from '../../messages/message.js';
-import { onExamined } from '../../messages/typed-command.js';
+import { joinTexts, message, setting, type Text } from '../../messages/message.js';
+import { hostCommand, onExamined } from '../../messages/typed-command.js';
 import type { PlanCheck } from '../plans/plan.js';
 import { cautionCheck, doubtCheck, failCheck } from '../plans/plan-checks.js';
 import type { LocalMember } from './local-member.js';
@@ -12,6 +12,7 @@ import { findAuthentication, findV2Keys, listOldData, mayBelongTo, type OldData 
 import { factsOf, type OwnData } from './own-data.js';
 import { listKeptPlaces } from './own-identity.js';
 import type { DataFacts } from './source-data.js';
+import { listDirectories } from './swap.js';
 
 export interface AcceptedLosses {
   readonly dropsAuth?: boolean;
@@ -95,7 +96,7 @@ async function checkAuthentication(
 }
 
 async function checkV2Keys(
-  { member: { etcd }, goesBack, dropsV2Keys }: Replacement,
+  { member, goesBack, dropsV2Keys }: Replacement,
   directories: readonly OldData[],
   signal: AbortSignal,
 ): Promise<readonly PlanCheck[]> {
@@ -104,7 +105,7 @@ async function checkV2Keys(
     return [];
   }
   const loss = `${trace.text}, which would stay only in the old data`;
-  const isServed = etcd?.settings?.get('enable-v2') === 'true';
+  const isServed = member.etcd?.settings?.get('enable-v2') === 'true';
   if (trace.kind === 'unknown' && !isServed) {
     // The plan of a salvage describes the damage itself.
     return goesBack ? [cautionCheck(loss)] : [];
@@ -112,8 +113,14 @@ async function checkV2Keys(
   if (dropsV2Keys === true) {
     return [cautionCheck(loss)];
   }
-  const keeping = goesBack
-    ? 'copy them while etcd runs on that data'
-    : message`stop etcd on all hosts, and start one member with sound data once with ${setting('force-new-cluster')}`;
+  const keeping = goesBack ? 'copy them while etcd runs on that data' : adviseForcedCluster(member);
   return [refuseLoss(message`${loss} (to keep them, ${keeping})`, '--drop-v2-keys')];
+}
+
+/** After a crash, the flag can leave a member that never starts again. etcd fixed that in 3.5.36, 3.6.17 and 3.7.4. */
+function adviseForcedCluster({ directories }: Replacement['member']): Text {
+  const copies = listDirectories(directories).map(
+    (path) => message`${hostCommand('cp', '-a', path, `${path}.before-force`)}`,
+  );
+  return message`stop etcd on all hosts, and choose one member with sound data. Copy its data directory first, because the next step can damage it; here: ${joinTexts(copies, ' and ')}. Then start that member once with ${setting('force-new-cluster')}`;
 }

@@ -82,7 +82,10 @@ test('a rescue drops v2 keys only with a flag, and etcd’s own entries are no k
     return check(data, { goesBack: false, dropsV2Keys });
   };
   const put = { method: 'PUT', path: '/1/service/_config' };
-  const refusal = ['failed', /\/service\/_config.*--force-new-cluster.*--drop-v2-keys/u] as const;
+  const refusal = [
+    'failed',
+    /\/service\/_config.*cp -a (\S+) \1\.before-force.*--force-new-cluster.*--drop-v2-keys/u,
+  ] as const;
   assertObjections(await checkAfter([put]), refusal);
   assertObjections(await checkAfter([put], true), ['caution', /only in the old data/u]);
   assertObjections(await checkAfter([put, { ...put, method: 'DELETE', prevValue: 'other' }]), refusal);
