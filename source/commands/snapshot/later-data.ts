@@ -16,13 +16,18 @@ import { formatAge, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { type DataDirectory, listPlacesAround } from '../../etcd/snapshots/older-data.js';
 import { type RestoreTarget, requireFreeTarget } from '../../etcd/snapshots/restore-snapshot.js';
-import { suggestCommonBump, warnOfEarlierRevision } from '../../etcd/snapshots/revision-bump.js';
+import {
+  listBumpFlags,
+  suggestCommonBump,
+  usualBump,
+  warnOfEarlierRevision,
+} from '../../etcd/snapshots/revision-bump.js';
 import { readSnapshotFacts } from '../../etcd/snapshots/snapshot-facts.js';
 import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { machineHostFiles } from '../../host/host-files.js';
 import { readAuthEnabled } from '../../host/member-data/membership.js';
 import { renderForCaller } from '../../messages/caller.js';
-import { onExamined } from '../../messages/typed-command.js';
+import { onExamined, onThisHost } from '../../messages/typed-command.js';
 import { requireYes } from '../shared/ask-line.js';
 import type { Invocation } from '../shared/command.js';
 import { writeHint } from '../shared/output/hint.js';
@@ -30,7 +35,7 @@ import { linesText } from '../shared/output/write.js';
 import { dropAuthFlag, dropV2Flag } from '../shared/salvage-flags.js';
 import type { RestoreHost } from './host-settings.js';
 
-interface Restore {
+export interface Restore {
   readonly file: SnapshotFile;
   readonly target: RestoreTarget;
   readonly host: RestoreHost;
@@ -81,8 +86,14 @@ export async function confirmOverLaterData(restore: Restore, { io, flags }: Invo
     flags.has(dropAuthFlag.name) ? undefined : await findAuthLoss(own, file, revision),
     flags.has(dropV2Flag.name) ? undefined : await findV2Loss(own, io.signal),
   ].filter((each) => each !== undefined);
+  const revisions = { revision, seen, later: later[0] };
+  const bump = flags.has('bump-revision') ? target.bumpRevision : undefined;
+  const hasPeers = target.member.peerUrls.size > 1;
+  if (hasPeers) {
+    requireEnoughBump(revisions, bump ?? usualBump);
+  }
   const objections = [
-    flags.has('bump-revision') ? undefined : objectToRevision(revision, seen, later[0]),
+    bump === undefined ? objectToMissingBump(revisions, hasPeers) : undefined,
     ...losses.filter(({ kind }) => kind === 'found'),
   ].filter((each) => each !== undefined);
   const unknowns = losses.filter(({ kind }) => kind === 'unknown').map(({ text }) => `warning: ${text}`);
@@ -117,21 +128,50 @@ export async function confirmOverLaterData(restore: Restore, { io, flags }: Invo
   return true;
 }
 
-/** The restore chooses no bump: each host finds other data, and members with different revisions are corrupt. */
-function objectToRevision(
-  revision: number,
-  seen: number,
-  later: DataDirectory | undefined,
-): Objection | undefined {
+interface Revisions {
+  /** The snapshot's revision. */
+  readonly revision: number;
+  /** The highest revision that this host knows of the old cluster. */
+  readonly seen: number;
+  readonly later: DataDirectory | undefined;
+}
+
+const describeLaterData = ({ later }: Revisions): string =>
+  later === undefined ? 'this host has seen later data' : `${safeText(later.path)} has later data`;
+
+/**
+ * Members with different revisions decide a comparison differently, and each host finds other data. So with several
+ * members, neither the objection nor its flags depend on this host.
+ */
+function objectToMissingBump(revisions: Revisions, hasPeers: boolean): Objection | undefined {
+  const { revision, seen } = revisions;
+  if (hasPeers) {
+    return {
+      text: 'every member needs the same --bump-revision, or their data differs (0 keeps the revision, but watchers then miss writes until you restart them)',
+      flags: listBumpFlags(usualBump),
+    };
+  }
   if (seen <= revision) {
     return undefined;
   }
-  const proof =
-    later === undefined ? 'this host has seen later data' : `${safeText(later.path)} has later data`;
   return {
-    text: `${proof}, so the revision would go back from ${formatNumber(seen)} to ${formatNumber(revision)}, and watchers would miss writes without an error (give every member the same --bump-revision, or 0 if you restart all clients)`,
-    flags: ['--bump-revision', `${suggestCommonBump(revision, seen)}`, '--mark-compacted'],
+    text: `${describeLaterData(revisions)}, so the revision would go back from ${formatNumber(seen)} to ${formatNumber(revision)}, and watchers would miss writes without an error (give --bump-revision 0 if you restart all clients)`,
+    flags: listBumpFlags(suggestCommonBump(revision, seen)),
   };
+}
+
+/** Prints no whole command, because a larger bump on this host alone would split the members. */
+function requireEnoughBump(revisions: Revisions, bump: number): void {
+  const { revision, seen } = revisions;
+  if (bump === 0 || seen <= revision + bump) {
+    return;
+  }
+  const flags = listBumpFlags(suggestCommonBump(revision, seen)).join(' ');
+  throw new ExpectedError(
+    `nothing was restored: ${describeLaterData(revisions)}, up to revision ${formatNumber(seen)}, and a bump of ${formatNumber(bump)} reaches only ${formatNumber(revision + bump)}. ` +
+      `Restore every member again with ${flags}, also the members that are already restored: move their new directories away first. ` +
+      `If the restored members already take writes, have this member join them instead: ${renderForCaller(onThisHost('rejoin'))}`,
+  );
 }
 
 /** Enabling authentication makes no revision, so data at the snapshot's revision may be later, too. */
@@ -170,7 +210,7 @@ async function findV2Loss(own: readonly OldData[], signal: AbortSignal): Promise
 
 function describeRevision(source: number, seen: number, bump: number): readonly string[] {
   const warning = warnOfEarlierRevision({ source, seen, mayLackWrites: true }, bump);
-  const advice = `To make watchers reload by themselves, restore every member with --bump-revision ${suggestCommonBump(source, seen)} --mark-compacted`;
+  const advice = `To make watchers reload by themselves, restore every member with ${listBumpFlags(suggestCommonBump(source, seen)).join(' ')}`;
   return warning === undefined ? [] : [`warning: ${warning}. ${advice}`];
 }
 

@@ -11,6 +11,7 @@ import {
   requireFreeTarget,
   restoreSnapshot,
 } from '../../etcd/snapshots/restore-snapshot.js';
+import { listBumpFlags } from '../../etcd/snapshots/revision-bump.js';
 import { readSnapshotFacts } from '../../etcd/snapshots/snapshot-facts.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { onOtherHost, withoutCluster } from '../../messages/typed-command.js';
@@ -24,7 +25,7 @@ import { findRestoreHost, fitToHost } from './host-settings.js';
 import { parseRestoredMember } from './initial-cluster.js';
 import { confirmOverLaterData } from './later-data.js';
 import { toReadableError, withSnapshot } from './open-snapshot.js';
-import { checkRestoreBesideMember, checkRestoreOnHost } from './restore-checks.js';
+import { checkRestoreAlone, checkRestoreBesideMember, checkRestoreOnHost } from './restore-checks.js';
 
 /**
  * `snapshot restore FILE`: creates a data directory that etcd starts with. The flags are etcdutl's.
@@ -57,8 +58,9 @@ export async function runRestore(
       host.configured === undefined ? [] : checkRestoreOnHost(file, given, invocation);
     const isBesideMember = host.configured === undefined && host.hostEtcd?.dataDirectory !== undefined;
     const warnings = await (isBesideMember ? checkRestoreBesideMember(file, invocation) : check());
+    const alone = await checkRestoreAlone({ file, target: given, host, again }, invocation);
     const fitted = await fitToHost(given, host, peerUrls, invocation);
-    await writeHint(io, linesText([...fitted.notes, ...warnings]));
+    await writeHint(io, linesText([...fitted.notes, ...warnings, ...alone]));
     if (await confirmOverLaterData({ file, target: given, host, again }, invocation)) {
       await check();
     }
@@ -80,7 +82,10 @@ function restoredJson(restored: Restored): Json {
   return { dataDir: dataDirectory, revision, keys, leases, alarms, ...ids, skippedBuckets: [] };
 }
 
-function describeRestored(restored: Restored, { member, walDirectory }: RestoreTarget): string[] {
+function describeRestored(
+  restored: Restored,
+  { member, walDirectory, bumpRevision }: RestoreTarget,
+): string[] {
   const { revision, keys, leases, alarms } = restored;
   const ids = `member ${hexId(restored.memberId)} of cluster ${hexId(restored.clusterId)}`;
   const wal = walDirectory === undefined ? [] : ['--wal-dir', walDirectory];
@@ -98,7 +103,7 @@ function describeRestored(restored: Restored, { member, walDirectory }: RestoreT
     ...(others.length === 0
       ? []
       : [
-          `restore the same snapshot for ${safeText(others.join(', '))}, too, each with its own --name and the same --initial-cluster; then start all`,
+          `restore the same snapshot for ${safeText(others.join(', '))}, too, each with its own --name, the same --initial-cluster and token, and ${listBumpFlags(bumpRevision).join(' ')}; start them only if all report revision ${formatNumber(revision)}`,
         ]),
     // A complete command would start etcd without TLS, and serve the data to every user of this host.
     `start etcd on it with the listen URLs and certificates that it had, and with ${flags}`,

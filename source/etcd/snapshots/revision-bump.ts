@@ -1,7 +1,7 @@
 import { formatNumber } from '../../base/text/quantities.js';
 
 /** Above every revision that a client can have seen, as etcd's manual recommends. */
-const usualBump = 1_000_000_000;
+export const usualBump = 1_000_000_000;
 
 interface Revisions {
   /** The revision of the data that the new cluster gets. Undefined if the data was not read. */
@@ -27,6 +27,13 @@ export function chooseBump({ source, seen, mayLackWrites, isRenumbered }: Revisi
 /** Returns a bump for all members of a restore by hand. It is rounded, so that their hosts suggest the same number. */
 export const suggestCommonBump = (source: number, seen: number): number =>
   usualBump * (1 + Math.round(Math.max(0, seen - source) / usualBump));
+
+/** Returns the flags of `snapshot restore` for a bump. */
+export const listBumpFlags = (bump: number): readonly string[] => [
+  '--bump-revision',
+  `${bump}`,
+  ...(bump > 0 ? ['--mark-compacted'] : []),
+];
 
 /**
  * Returns the warning for a restore whose revision goes back, or may. Undefined if it does not.

@@ -38,6 +38,7 @@ async function restore(snapshot: string, member: Place, cluster: readonly Place[
   const flags = [
     ...['--name', member.name, '--data-dir', member.dataDirectory],
     ...['--initial-cluster', cluster.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join()],
+    ...(cluster.length > 1 ? ['--bump-revision=0'] : []),
   ];
   const { code, stdout, stderr } = await runProgram(['snapshot', 'restore', snapshot, ...flags]);
   assert.equal(code, 0, stderr);
@@ -153,7 +154,7 @@ test('a restore over later data needs a bump, and asks on a terminal', async (t)
   const script = await runProgram([...words(first), '--yes'], { env });
   assert.equal(script.code, 1);
   await assert.rejects(access(first.dataDirectory), { code: 'ENOENT' });
-  assert.match(script.stderr, /from 1,701 to 701.*every member the same --bump-revision/u);
+  assert.match(script.stderr, /from 1,701 to 701.*--bump-revision 0 if you restart/u);
   const printed = /To continue: .*?etcdscope (.*)/u.exec(script.stderr)?.[1] ?? '';
   const bumped = await runProgram(printed.split(' '), { env });
   assert.match(bumped.stdout, /at revision 1,000,000,701 /u, bumped.stderr);
