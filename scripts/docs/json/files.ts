@@ -4,7 +4,6 @@ import { arrayOf, type Field, oneOf, type Shape } from './shape.js';
 
 const ifSnapshot = '`kind` is `snapshot`';
 const ifMoment = 'with `--at` or `--rev`';
-const ifStored = 'with `--dir`, `--at`, `--rev`, `--encrypt-to` or an S3 URL';
 const ifBackup = 'with `--dir`';
 
 const survey: readonly Field[] = [
@@ -33,7 +32,11 @@ export const fileShapes: readonly Shape[] = [
     title: 'snapshot save',
     about: '`etcdscope snapshot save`.',
     fields: [
-      ['path', 'string', 'the new file, or its S3 URL'],
+      [
+        'path',
+        'string',
+        'the new file, or its S3 URL; ends with `.new` if an older snapshot had to keep the name',
+      ],
       ['bytes', 'number', 'size of the file'],
       ['version', 'string', 'storage version', 'without `--dir`, `--at` and `--rev`, from etcd 3.6 on'],
       ['keys', 'number', 'number of live keys', 'with `--dir`, `--at` or `--rev`'],
@@ -54,8 +57,8 @@ export const fileShapes: readonly Shape[] = [
       ['cluster', 'id', 'cluster id', ifBackup],
       ['member', 'string', 'the member that sent the snapshot', ifBackup],
       ['removed', 'string[]', 'older backups that `--keep` removed', ifBackup],
-      ['checked', 'boolean', 'false if the object in S3 could not be read back', ifStored],
-      ['problems', 'prose[]', 'the reasons for exit code 2', ifStored],
+      ['checked', 'boolean', 'false if the object in S3 could not be read back'],
+      ['problems', 'prose[]', 'the reasons for exit code 2'],
     ],
   },
   {

@@ -1,4 +1,5 @@
 import { safeText } from '../../base/text/safe-text.js';
+import { listRecoverySave } from '../../messages/recovery-snapshot.js';
 import { onExamined } from '../../messages/typed-command.js';
 import { describeMissingMembers } from '../../triage/evidence/cluster/responding-members.js';
 import type { ObservePorts } from '../../triage/probe.js';
@@ -24,6 +25,7 @@ export async function prepareSnapshot(
   if (snapshot.kind !== 'save') {
     return snapshot.kind === 'refused' ? snapshot : refuseFile(`${safeText(path)} exists already`);
   }
+  const words = source.doubt === undefined ? ['snapshot', 'save', path] : listRecoverySave(path);
   const steps = planSnapshot(evidence, snapshot);
   return {
     kind: 'plan',
@@ -31,7 +33,7 @@ export async function prepareSnapshot(
       action: 'snapshot',
       title: 'Save a snapshot',
       happens: describeSnapshot(snapshot, steps),
-      sameAs: [{ ...onExamined('snapshot', 'save', path), endpoints: [source.endpoint] }],
+      sameAs: [{ ...onExamined(...words), endpoints: [source.endpoint] }],
       checks: source.doubt === undefined ? [] : [cautionCheck(source.doubt)],
       undo: 'Not needed: a snapshot does not change the cluster.',
       confirmation: confirmationFor(contextName, evidence),

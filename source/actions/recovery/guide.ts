@@ -7,6 +7,7 @@ import { distributionOf } from '../../etcd/distributions/registry.js';
 import { chooseMember } from '../../etcd/identity/choose-side.js';
 import { findFailure, findValue } from '../../host/probe-result.js';
 import { editProse, message, setting, type Text } from '../../messages/message.js';
+import { listRecoverySave } from '../../messages/recovery-snapshot.js';
 import { placeSettings } from '../../messages/render.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import {
@@ -450,7 +451,7 @@ const describeCrash = (evidence: ClusterEvidence, crash: NewerEntryCrash): Quoru
 function describeLastResort(evidence: ClusterEvidence): Text {
   const condition = 'Only if you have seen that the other hosts are lost permanently';
   if (isManagedCluster(evidence)) {
-    return message`${condition}: save this member’s data with ${onExamined('snapshot', 'save', 'FILE')}, and restore it with the steps below`;
+    return message`${condition}: save this member’s data with ${onExamined(...listRecoverySave('FILE'))}, and restore it with the steps below`;
   }
   return findMemberOnHost(evidence) === undefined
     ? message`${condition}: on the host of a member that is left, ${onOtherHost('rescue', '--dry-run')}`

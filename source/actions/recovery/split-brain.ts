@@ -5,6 +5,7 @@ import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { listStopCommands } from '../../etcd/distributions/printed-steps.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/script.js';
+import { listRecoverySave } from '../../messages/recovery-snapshot.js';
 import { comment } from '../../messages/script.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import { nameSnapshot, saveSideCommand } from '../../triage/advise.js';
@@ -67,7 +68,7 @@ function listSaveSteps(sides: readonly ClusterSide[], evidence: ClusterEvidence)
       .filter((side) => saveSideCommand(side) === undefined)
       .map((side) =>
         placeStep(evidence, listNames(side)[0] ?? '', ': save its side, which this host cannot reach', [
-          onOtherHost('snapshot', 'save', nameSnapshot(side)),
+          onOtherHost(...listRecoverySave(nameSnapshot(side))),
         ]),
       ),
   ];

@@ -3,7 +3,7 @@
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Confirmation, EtcdClient, KvApi } from '../../etcd/client/api.js';
-import type { EtcdErrorKind } from '../../etcd/client/errors.js';
+import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
 import { renderText } from '../../messages/render.js';
 import { onExamined } from '../../messages/typed-command.js';
@@ -12,7 +12,7 @@ import { writeHint } from './output/hint.js';
 
 const staleExitCode = 2;
 
-const consistencyFlag: FlagSpec = {
+export const consistencyFlag: FlagSpec = {
   name: 'consistency',
   type: 'string',
   choices: ['s', 'l'],
@@ -83,6 +83,41 @@ const reasons: Partial<Record<EtcdErrorKind, string>> = {
 
 /** The key of etcdctl's health check, for requests that name no key. */
 const probeKey = toBytes('health');
+
+function describeUnconfirmed(
+  { endpoint, error }: Extract<Confirmation, { kind: 'unconfirmed' }>,
+  commandFlags: CommandFlags,
+): string {
+  const reason = reasons[error.kind] ?? 'serves no linearizable read';
+  return `the member at ${endpoint} ${reason}, so the cluster may have newer data: run ${renderText(onExamined('triage'), commandFlags)}`;
+}
+
+/**
+ * Applies `--consistency` to a snapshot, which a member sends without asking a quorum. Afterwards, the client prefers a
+ * member that has all earlier writes, if there is one.
+ * @returns a sentence if no quorum has confirmed the member's data
+ */
+export async function confirmSnapshot(
+  client: EtcdClient,
+  { file, commandFlags }: { readonly file?: unknown; readonly commandFlags: CommandFlags },
+  { flags, io }: Invocation,
+): Promise<readonly string[]> {
+  const level = flags.get(consistencyFlag.name);
+  if (file !== undefined || level === 's') {
+    return [];
+  }
+  const advice = 'To accept such a snapshot, add --consistency s';
+  try {
+    const found = await client.confirmRead(probeKey, { isRequired: level === 'l', signal: io.signal });
+    return found.kind === 'confirmed' ? [] : [`${describeUnconfirmed(found, commandFlags)}. ${advice}`];
+  } catch (error) {
+    // A member that is too busy for any read may still send its database.
+    if (level !== 'l' && error instanceof EtcdError && error.kind === 'timeout') {
+      return [`the member has served no read in time, so the cluster may have newer data. ${advice}`];
+    }
+    throw error;
+  }
+}
 
 class Reads {
   /** Set once a read has fallen back. */
@@ -157,8 +192,7 @@ class Reads {
     const isRequired = this.#level === 'linearizable';
     const found = await client.confirmRead(key, { isRequired, signal: this.#signal });
     if (found.kind === 'unconfirmed') {
-      const reason = reasons[found.error.kind] ?? 'serves no linearizable read';
-      this.warning = `warning: the member at ${found.endpoint} ${reason}, so the cluster may have newer data: run ${renderText(onExamined('triage'), commandFlags)}`;
+      this.warning = `warning: ${describeUnconfirmed(found, commandFlags)}`;
     }
     return found;
   }

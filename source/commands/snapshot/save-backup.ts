@@ -8,12 +8,10 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { NewBackup } from '../../etcd/destination/backup-owners.js';
 import type { Destination, Draft, OpenSnapshot, Stored } from '../../etcd/destination/destination.js';
-import { openDraft } from '../../etcd/destination/draft.js';
 import { type Pruning, pruneBackups } from '../../etcd/destination/prune.js';
 import { extendRecord } from '../../etcd/destination/save-record.js';
 import type { GuardedFile } from '../../etcd/files/guarded-file.js';
 import { readRescues } from '../../etcd/identity/rescue-record.js';
-import { readSnapshotIdentity } from '../../etcd/identity/snapshot-identity.js';
 import { isS3Url } from '../../etcd/s3/location.js';
 import { formatBackupName, formatDraftName, parseBackupName } from '../../etcd/snapshots/backup-name.js';
 import { ArchiveError } from '../../etcd/snapshots/errors.js';
@@ -79,7 +77,7 @@ interface Saving {
 
 async function saveAndPrune(saving: Saving, keep: Keep | undefined): Promise<Outcome> {
   const { client, destination } = saving;
-  const { io } = saving.invocation;
+  const { io, flags } = saving.invocation;
   const probed = await probeCluster({ client, nowMs: io.now, signal: io.signal });
   const local = new LocalEvidence({ environment: io.env, endpoints: client.endpoints });
   const evidence = await local.add(probed);
@@ -87,12 +85,18 @@ async function saveAndPrune(saving: Saving, keep: Keep | undefined): Promise<Out
   if (source.kind === 'none') {
     throw new ArchiveError(`no backup was saved: ${source.reason}.`);
   }
+  const consistency = flags.get('consistency');
+  if (consistency === 'l' && source.doubt !== undefined) {
+    throw new ArchiveError(`no backup was saved: ${source.doubt}. To save it anyway, omit --consistency l.`);
+  }
   const { member, status } = source.responding;
   const isOwn = (name: string): boolean => parseBackupName(name)?.clusterId === status.clusterId;
   const leftovers = await destination.removeAbandoned(io.now(), isOwn);
   await destination.requireRoom(status.dbSize);
   const { saved, pruning } = await saveChecked(saving, source, source.doubt === undefined ? keep : undefined);
-  const doubts = [source.doubt, saved.doubt].filter((doubt) => doubt !== undefined);
+  const doubts = [consistency === 's' ? undefined : source.doubt, saved.doubt].filter(
+    (doubt) => doubt !== undefined,
+  );
   // Triage then knows where to look. Without a home directory it has to be told.
   await local.rememberBackups(evidence, destination.location).catch(() => undefined);
   if (isS3Url(destination.location) && doubts.length === 0) {
@@ -130,8 +134,6 @@ async function saveChecked(
     const backup = {
       shortName: formatBackupName(named) + suffix,
       uniqueName: formatBackupName({ ...named, tag: id.slice(0, 8) }) + suffix,
-      // A backup without a fingerprint is better than none.
-      identity: await readSnapshotIdentity(openDraft(file, received)).catch(() => ({})),
     };
     return { ...received, backup };
   };

@@ -20,6 +20,7 @@ import { findLogWithoutBase } from '../../local/salvage/groups.js';
 import { fetcherOf } from '../shared/backup-fetcher.js';
 import { type Invocation, parseTextFlag, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
+import { confirmSnapshot } from '../shared/consistency.js';
 import { findRevision, type PastMoment } from '../shared/moment-flags.js';
 import { linesText, write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
@@ -39,6 +40,8 @@ export async function runSavePast(invocation: Invocation, path: string, wanted: 
     const backups = await findClusterBackups(client, parseTextFlag(flags, backupsFlag.name), ports);
     // The search for the moment and its replay get the same copy.
     named = backups.named === undefined ? undefined : await fetchBackup(backups.named, ports);
+    // A member that is cut off has the right data for a revision, but not for a time.
+    const unconfirmed = wanted.kind === 'time' ? await confirmSnapshot(client, target, invocation) : [];
     const revision = await findRevision(wanted, client, io, target);
     const { revision: newest } = await findProbeKey(client, io.signal);
     if (revision > newest) {
@@ -72,7 +75,7 @@ export async function runSavePast(invocation: Invocation, path: string, wanted: 
       .save(async (file) => ({ ...(await writeMoment(request, file, task)), revision }))
       .finally(() => progress.end());
     const { keys, origin, isCompared } = saved;
-    return printSaved(invocation, problems, {
+    return printSaved(invocation, [...unconfirmed, ...problems], {
       json: {
         path,
         bytes,

@@ -8,6 +8,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { Destination, Draft, Stored } from '../../etcd/destination/destination.js';
 import { DirectoryDestination } from '../../etcd/destination/directory.js';
 import type { GuardedFile } from '../../etcd/files/guarded-file.js';
+import { readSnapshotIdentity } from '../../etcd/identity/snapshot-identity.js';
 import { formatS3Url, isS3Url, parseS3Url, toDirectoryPrefix } from '../../etcd/s3/location.js';
 import { readRecipients } from '../../etcd/snapshots/age.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
@@ -104,7 +105,9 @@ export async function receiveDraft(
   try {
     const file = createSnapshotFile(name, target.handle, bytes);
     const { totalKey, revision } = await verifySnapshot(file, invocation);
-    return { bytes, keys: totalKey, revision: await readClusterRevision(file, revision) };
+    // A backup without a fingerprint is better than none.
+    const identity = await readSnapshotIdentity(file).catch(() => ({}));
+    return { bytes, keys: totalKey, revision: await readClusterRevision(file, revision), identity };
   } catch (error) {
     throw toReadableError(error, name);
   }

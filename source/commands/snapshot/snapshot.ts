@@ -1,4 +1,5 @@
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { consistencyFlag } from '../shared/consistency.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
 import { findAction } from '../shared/find-action.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
@@ -67,6 +68,7 @@ export const snapshotCommand: Command = {
       description:
         'for --at, --rev and a damaged --file: a snapshot, or a directory of snapshots (also s3://), to which the WAL is applied; backups from --dir are found automatically',
     },
+    { ...consistencyFlag, actions: ['save'] },
     {
       name: 'data-dir',
       type: 'string',
@@ -102,7 +104,7 @@ export const snapshotCommand: Command = {
       placeholder: 'NAME=URL,...',
       actions: ['restore'],
       description:
-        'all members of the new cluster (default: only this member); run the restore for each member',
+        "all members of the new cluster (default: only this member); run the restore for each member. Required in the data directory of one of the snapshot's several members",
     },
     {
       name: 'initial-cluster-token',
@@ -130,7 +132,7 @@ export const snapshotCommand: Command = {
       placeholder: 'N',
       actions: ['restore'],
       description:
-        'raise the revision by N, above every revision that clients have seen; needs --mark-compacted unless N is 0. Required if this host has later data; give every member the same N',
+        'raise the revision by N, above every revision that clients have seen; needs --mark-compacted unless N is 0. Required with several members, which all need the same N, and if this host has later data',
     },
     {
       ...otherClusterFlag,
@@ -170,7 +172,12 @@ export const snapshotCommand: Command = {
   ],
   exitCodes: [
     { code: 1, action: 'drill', meaning: 'the cluster cannot be restored from this backup' },
-    { code: 2, action: 'save', meaning: 'with --dir or S3: the snapshot is saved, but there is a warning' },
+    {
+      code: 2,
+      action: 'save',
+      meaning:
+        'the snapshot is saved, but no quorum has confirmed it, an older file was kept, or there is another warning',
+    },
     { code: 2, action: 'drill', meaning: 'etcd can be restored, but the keys do not decrypt its values' },
     {
       code: 3,
@@ -194,7 +201,7 @@ export const snapshotCommand: Command = {
       'restore the snapshot, start a member on it, compare the data, and clean up',
     'etcdscope snapshot restore backup.db --data-dir ./restored':
       'create a data directory; then start etcd with --data-dir ./restored',
-    'etcdscope snapshot restore backup.db --name m1 --initial-cluster m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380':
+    'etcdscope snapshot restore backup.db --name m1 --initial-cluster m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380 --bump-revision 1000000000 --mark-compacted':
       'restore the first of two members; do the same for m2 on its machine',
     'etcdscope snapshot restore backup.db --bump-revision 1000000000 --mark-compacted':
       'restore a Kubernetes cluster so that clients that still watch old revisions list again',

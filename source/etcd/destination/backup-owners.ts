@@ -11,12 +11,15 @@ import type { Destination, OpenSnapshot, ReadDepth } from './destination.js';
 import { maskHistory } from './fingerprint.js';
 
 /** The backup that was just saved, and what this host knows about its cluster. */
-export interface NewBackup extends Backup {
+interface ComparedBackup extends Backup {
   readonly keys: number;
   readonly snapshot: OpenSnapshot;
   readonly rescues: readonly Rescue[];
   /** The names of the backups that this host has saved there, from the same endpoints. */
   readonly recorded: ReadonlySet<string>;
+}
+
+export interface NewBackup extends ComparedBackup {
   /** Adds to this host's record of the backups with writes that the cluster has lost, and returns it. Never rejects. */
   recordDiverged(names: readonly string[]): Promise<ReadonlySet<string>>;
   /** Reads the cluster's present revision. Never rejects. */
@@ -47,7 +50,7 @@ function describeStaying(backups: readonly Backup[], explanation: string): reado
  */
 export class BackupOwners {
   readonly #destination: Destination;
-  readonly #saved: NewBackup;
+  readonly #saved: ComparedBackup;
   /** The oldest first. */
   readonly #backups: readonly Backup[];
   readonly #diverged: ReadonlySet<string>;
@@ -61,7 +64,7 @@ export class BackupOwners {
   /** @param diverged the names in this host's record */
   constructor(
     destination: Destination,
-    saved: NewBackup,
+    saved: ComparedBackup,
     backups: readonly Backup[],
     diverged: ReadonlySet<string>,
   ) {
@@ -94,6 +97,17 @@ export class BackupOwners {
       this.#verdicts.set(backup, quick.kind === 'unknown' ? await this.#judge(backup, 'full') : quick);
     }
     return this.#verdicts.get(backup)?.kind === 'own';
+  }
+
+  /** Says why a backup has data that the new backup may lack. Undefined without such a sign, even if its owner is unknown. */
+  async describeLoss(backup: Backup): Promise<string | undefined> {
+    await this.isOwn(backup);
+    const verdict = this.#verdicts.get(backup);
+    if (verdict === undefined || verdict.kind === 'own' || verdict.kind === 'unknown') {
+      return undefined;
+    }
+    const cause = verdict.kind === 'unrelated' ? 'it is of another cluster' : sentences[verdict.kind][0];
+    return `${cause} (${verdict.reason})`;
   }
 
   /** The stronger check, which is needed to remove a backup. Call it after `isOwn` has seen the other backups. */

@@ -11,12 +11,15 @@ import type { Fingerprint } from './fingerprint.js';
 /** A snapshot that is complete, but not stored yet. */
 export interface Draft extends SnapshotLabel {
   readonly bytes: number;
+  /** Stored as a fingerprint, so that a later save can compare itself with this snapshot. */
+  readonly identity?: ClusterIdentity;
+  /** Set if the requested name must stay with an older snapshot. */
+  readonly name?: string | undefined;
   /** Set for a backup of `--dir`. It replaces nothing, and its name depends on its contents. */
   readonly backup?: {
     /** Used only where a name can be claimed atomically. Many S3 servers ignore a conditional write. */
     readonly shortName: string;
     readonly uniqueName: string;
-    readonly identity: ClusterIdentity;
   };
 }
 

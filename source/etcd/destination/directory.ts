@@ -89,9 +89,9 @@ export class DirectoryDestination implements Destination {
     const fill = async (target: GuardedFile) => ({ ...(await write(target)), bytes: await target.size() });
     const { draft, bytes } = await writeUserFile(path, 'replace', fill, {
       ...this.#wording,
-      choosePath: ({ draft: { backup } }) => ({
+      choosePath: ({ draft: { backup, name: other } }) => ({
         preferred: backup && locate(backup.shortName),
-        path: locate(backup?.uniqueName ?? name),
+        path: locate(backup?.uniqueName ?? other ?? name),
       }),
       onWritten: async (chosen, { plain, ...written }) => {
         path = chosen;

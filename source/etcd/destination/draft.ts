@@ -41,7 +41,7 @@ export async function* encodeDraft(file: GuardedFile, draft: Draft, options: Des
   if (recipient === undefined) {
     return yield* chunks;
   }
-  const fingerprint = draft.backup && formatFingerprint(draft.backup.identity, recipient, putsMax.ageHeader);
+  const fingerprint = draft.identity && formatFingerprint(draft.identity, recipient, putsMax.ageHeader);
   const label = { ...draft, fingerprint, ...(hasMomentMark(buffer) && { isPastMoment: true as const }) };
   yield* encryptChunks(chunks, options.recipients, label);
 }

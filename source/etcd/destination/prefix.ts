@@ -103,14 +103,14 @@ export class PrefixDestination implements Destination {
     const [bucket, options] = [this.#bucket, this.#options];
     return withPrivateFile('the snapshot', async (file) => {
       const draft = await fill(file);
-      const key = this.#prefix + (draft.backup?.uniqueName ?? name);
+      const key = this.#prefix + (draft.backup?.uniqueName ?? draft.name ?? name);
       const isPlain = options.recipients.length === 0;
       const metadata = {
         [keysField]: `${draft.keys}`,
         [revisionField]: `${draft.revision}`,
         ...(isPlain &&
-          draft.backup && {
-            [historyField]: formatFingerprint(draft.backup.identity, noSecret, putsMax.metadata),
+          draft.identity && {
+            [historyField]: formatFingerprint(draft.identity, noSecret, putsMax.metadata),
           }),
       };
       const upload = { chunks: encodeDraft(file, draft, options), bytes: draft.bytes, metadata };

@@ -42,6 +42,8 @@ const youngCheckedMax = 50;
 /** Hosts that save into one directory may have clocks that differ by minutes. */
 export const isFutureDated = (savedAtMs: number, nowMs: number): boolean => savedAtMs - nowMs > 300_000;
 
+export const showsMassDeletion = (keysBefore: number, keysNow: number): boolean => keysBefore > 2 * keysNow;
+
 /** Each method may read a backup, so it is called only where its result matters. */
 export interface BackupReader {
   isOwn(backup: Backup): Promise<boolean>;
@@ -210,7 +212,7 @@ async function findLostKeys(
     const count = await reader.countKeys(backup);
     if (count === 'unlabelled') {
       uncounted.add(backup);
-    } else if (count !== 'unreadable' && count > 2 * keys) {
+    } else if (count !== 'unreadable' && showsMassDeletion(count, keys)) {
       loss = {
         backups: older.slice(older.indexOf(backup)),
         problem: `the new backup has ${formatCount(keys, 'key')}, and ${backup.path} has ${formatCount(count, 'key')}, so no backup from before the loss is removed: if it was intended, move those to another directory`,

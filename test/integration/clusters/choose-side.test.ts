@@ -23,7 +23,10 @@ for (const [state, kept, keys] of [
     await put(m1, '/new');
     const { code, stdout } = await m1.run('triage');
     assert.equal(code, 2);
-    assert.deepEqual(stdout.match(/(?<=snapshot save \S+ --endpoints=)\S+/gu), [m2.endpoint, m1.endpoint]);
+    assert.deepEqual(stdout.match(/(?<=snapshot save \S+ --consistency s --endpoints=)\S+/gu), [
+      m2.endpoint,
+      m1.endpoint,
+    ]);
     assert.doesNotMatch(stdout, /member replace|rejoin/u);
     assert.match((await m2.run('recover')).stdout, /m1: 3 keys, revision 4,.*m2: 1 key, revision 2,/su);
     if (state === 'stopped') {

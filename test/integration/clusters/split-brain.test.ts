@@ -65,7 +65,7 @@ testWithLogins(
     for (const { code, stdout } of [here, there]) {
       assert.equal(code, 2, stdout);
       assert.deepEqual(
-        stdout.match(/(?<=snapshot save \S+ --endpoints=)\S+/gu)?.sort(),
+        stdout.match(/(?<=snapshot save \S+ --consistency s --endpoints=)\S+/gu)?.sort(),
         [first, second].sort(),
       );
       assert.doesNotMatch(stdout, /secret-|replace|rejoin/u);

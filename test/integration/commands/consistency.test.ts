@@ -1,6 +1,7 @@
 /** Commands that print keys exit with code 0 only if a quorum has confirmed their data. */
 
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { chooseVersions, type EtcdVersion, haveEtcd } from '../../support/etcd/etcd-binaries.js';
@@ -107,9 +108,21 @@ for (const version of chooseVersions(['3.4', '3.6'])) {
     const refused = await run(alone, `${get} --consistency l`);
     assert.deepEqual([refused.code, refused.stdout], [1, '']);
     assert.deepEqual(await run([alone, ...others].join(), get), { code: 0, stdout: 'new\n', stderr: '' });
-    const saved = await run(alone, `snapshot save ${join(etcd.directory, 'backup.db')}`);
-    assert.equal(saved.code, 0);
-    assert.match(saved.stderr, /sees no leader/u);
+    const save = (name: string) => `snapshot save ${join(etcd.directory, name)}`;
+    const readSaved = async (name: string) =>
+      (await runProgram([...get.split(' '), '--file', join(etcd.directory, name)])).stdout;
+    for (const place of ['a new file', 'an existing file']) {
+      const stale = await run(alone, save('old.db'));
+      assert.equal(stale.code, 2, `${place}: ${stale.stderr}`);
+      assert.match(stale.stderr, /sees no leader.*--consistency s/u);
+    }
+    assert.equal(await readSaved('old.db'), 'old\n');
+    const accepted = await run(alone, `${save('accepted.db')} --consistency s`);
+    assert.deepEqual([accepted.code, accepted.stderr], [0, '']);
+    assert.equal((await run(alone, `${save('refused.db')} --consistency l`)).code, 1);
+    assert.ok(!existsSync(join(etcd.directory, 'refused.db')));
+    assert.equal((await run([alone, ...others].join(), save('new.db'))).code, 0);
+    assert.equal(await readSaved('new.db'), 'new\n');
   });
 }
 
@@ -128,6 +141,14 @@ test('a proxy gives no cached value with exit code 0, and its data without a quo
   await etcd.kill(1);
   const { code, stdout, stderr } = await run(proxy.endpoint, `${get} --command-timeout=8s`);
   assert.deepEqual([code, stdout], [2, 'new\n'], stderr);
+  for (const [flag, expected] of [
+    ['', 2],
+    [' --consistency s', 0],
+    [' --consistency l', 1],
+  ] as const) {
+    const saved = await run(etcd.endpoints[0], `snapshot save --dir ${etcd.directory}${flag}`);
+    assert.equal(saved.code, expected, saved.stderr);
+  }
 });
 
 test('a user who may read only one prefix gets exit code 0', async (t) => {

@@ -162,7 +162,7 @@ test('an etcd whose open database is not the configured file is critical', async
   await host.run('umount /var/lib/etcd; mv /var/lib/etcd /var/lib/live; mv /var/lib/other /var/lib/etcd');
   const fault = await findFault();
   assert.match(fault?.evidence ?? '', /\/var\/lib\/live$/u);
-  assert.deepEqual(fault?.commands, ['etcdscope snapshot save before-restart.db']);
+  assert.deepEqual(fault?.commands, ['etcdscope snapshot save before-restart.db --consistency s']);
   assert.equal((await host.plan('repair')).code, 1);
 
   // Without its directories, etcd would exit at its next purge of old files.

@@ -156,20 +156,26 @@ test('snapshot save into S3, and with age', { skip: s3Skip }, async (t) => {
     assert.deepEqual(await listNames(), ['new.db', 'theirs.db']);
   });
 
-  await t.test('a named object replaces only one of ours that has no later revision', async (t) => {
+  await t.test('a named object replaces only one of ours that shows no loss', async (t) => {
     const { url, save, put, download, bucket, prefix } = await open(t);
     for (const _run of [1, 2]) {
       assert.equal((await save(`${url}/latest.db`)).code, 0);
     }
     await put('theirs.db', Buffer.from('theirs'));
     await assert.rejects(save(`${url}/theirs.db`), /was not saved by etcdscope/u);
-    const metadata = { 'etcdscope-keys': '9', 'etcdscope-revision': '9000' };
+    const metadata = { 'etcdscope-keys': '1', 'etcdscope-revision': '9000' };
     await bucket.write(`${prefix}/ahead.db`, {
       chunks: ReadableStream.from([Buffer.of(1)]),
       bytes: 1,
       metadata,
     });
-    await assert.rejects(save(`${url}/ahead.db`), /has revision 9,000, and the cluster only 3/u);
+    await put('larger.db', Buffer.of(1), 500);
+    for (const name of ['ahead.db', 'larger.db', 'larger.db']) {
+      const { code, path } = await save(`${url}/${name}`);
+      assert.deepEqual([code, path], [2, `${url}/${name}.new`]);
+      assert.deepEqual(await download(name), Buffer.of(1));
+      assertSnapshot(await download(`${name}.new`));
+    }
     const past = await save(`${url}/past.db`, '--rev', '2');
     assert.deepEqual([past.code, past.keys], [0, 1]);
     assertSnapshot(await download('past.db'));

@@ -68,7 +68,7 @@ const names: readonly (readonly [line: string, fields: string])[] = [
      changes[].before: createRevision modRevision version
      changes[].after: createRevision modRevision version`,
   ],
-  ['snapshot save FILE', 'path bytes'],
+  ['snapshot save FILE', 'path bytes checked problems[]'],
   ['snapshot save --dir TOP', 'path bytes keys revision cluster member checked removed[] problems[]'],
   [
     'snapshot list TOP',

@@ -3,6 +3,7 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import { findParkingPath, manifestDirectory } from '../../../host/manifests/directory.js';
 import { joinTexts, type Text } from '../../../messages/message.js';
+import { listRecoverySave } from '../../../messages/recovery-snapshot.js';
 import { comment, type Script } from '../../../messages/script.js';
 import { commandUnless, hostCommand, onOtherHost, withoutCluster } from '../../../messages/typed-command.js';
 import type { ManagerSettings } from '../installation.js';
@@ -63,7 +64,7 @@ export function describeKopsRecovery(settings: ManagerSettings, lost: LostQuorum
   const name = isStored ? directory : `${new Date(nowMs).toISOString().slice(0, 19)}Z-000099`;
   const keep = {
     text: 'Here: save the present data, because the restore replaces it',
-    lines: [addCluster(settings, ['snapshot', 'save'], '/root/etcd-before-restore-$(date +%s).db')],
+    lines: [addCluster(settings, listRecoverySave(), '/root/etcd-before-restore-$(date +%s).db')],
   };
   const ofEvents = {
     text: `${atStore}: request the restore of the cluster for events. EVENTS-BACKUP is the last name of the list`,
@@ -135,7 +136,7 @@ function describeUpload(
   const save = [
     ...(live === undefined ? [] : [`cp -aT ${toWord(live)} ${copy}`]),
     from === undefined
-      ? addCluster(settings, ['snapshot', 'save', file])
+      ? addCluster(settings, listRecoverySave(file))
       : withoutCluster('snapshot', 'save', file, '--file', from, ...listBaseFlags(lost)),
     `gzip -f ${file}`,
   ];

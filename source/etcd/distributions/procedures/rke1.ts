@@ -1,6 +1,7 @@
 /** The procedure of RKE1, which restores only snapshots, and builds the whole cluster again for that. */
 
 import { message } from '../../../messages/message.js';
+import { listRecoverySave } from '../../../messages/recovery-snapshot.js';
 import { comment, type Script } from '../../../messages/script.js';
 import { onOtherHost, withoutCluster } from '../../../messages/typed-command.js';
 import {
@@ -56,7 +57,7 @@ export function describeRke1Recovery(lost: LostQuorum): Procedure {
           copyData,
           // A copy of files that change may be inconsistent.
           ...(hasQuorum
-            ? [message`${onOtherHost('snapshot', 'save')} /root/etcd-before-restore-$(date +%s).db`]
+            ? [message`${onOtherHost(...listRecoverySave())} /root/etcd-before-restore-$(date +%s).db`]
             : []),
           `ls -lt ${snapshots}`,
         ],

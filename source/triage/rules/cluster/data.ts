@@ -2,6 +2,7 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatAge, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { findFailure } from '../../../host/probe-result.js';
+import { listRecoverySave } from '../../../messages/recovery-snapshot.js';
 import { onExamined, type TypedCommand } from '../../../messages/typed-command.js';
 import {
   type DataGroup,
@@ -111,7 +112,7 @@ export function saveGroupCommand(
 ): TypedCommand {
   const name = labelOf(evidence, id).replaceAll(/^-|[^\w.-]/gu, '_');
   return {
-    ...onExamined('snapshot', 'save', `${name}-${nameSnapshot(evidence)}`),
+    ...onExamined(...listRecoverySave(`${name}-${nameSnapshot(evidence)}`)),
     endpoints: [evidence.members.find((member) => member.id === id)?.endpoint ?? ''],
   };
 }

@@ -3,6 +3,7 @@
 import { hexId, shortDuration } from '../../../base/text/quantities.js';
 import { revokeUnusedCommand } from '../../../keyspace/leases/pile.js';
 import { message, type Text } from '../../../messages/message.js';
+import { listRecoverySave } from '../../../messages/recovery-snapshot.js';
 import { type EtcdscopeCommand, onExamined, type TypedCommand } from '../../../messages/typed-command.js';
 import { nameSnapshot } from '../../evidence/cluster/default-arguments.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
@@ -19,7 +20,7 @@ import type { Advice } from '../../result/finding.js';
 import { showLargestKeys, showUsage } from './view-commands.js';
 
 export const saveSnapshotCommand = (evidence: ClusterEvidence): TypedCommand =>
-  onExamined('snapshot', 'save', nameSnapshot(evidence));
+  onExamined(...listRecoverySave(nameSnapshot(evidence)));
 
 /** Shows what uses the space, and frees what can be freed without deleting keys. */
 export const freeSpaceCommands = (evidence: ClusterEvidence): readonly TypedCommand[] => [

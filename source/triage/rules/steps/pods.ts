@@ -12,6 +12,7 @@ import {
 } from '../../../etcd/distributions/supervisors/stateful-set.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { isCommand, listParts, type Part, type Text } from '../../../messages/message.js';
+import { listRecoverySave } from '../../../messages/recovery-snapshot.js';
 import { renderPlain } from '../../../messages/render.js';
 import {
   type EtcdscopeCommand,
@@ -123,7 +124,7 @@ export function listStepsWithoutQuorum(evidence: ClusterEvidence, set: StatefulS
   const silent = findVoters(evidence).filter(({ status }) => !status.known);
   const save = {
     next: 'save the data of a member that responds. A login with a password needs a quorum, so copy its volume in that case',
-    commands: [onExamined('snapshot', 'save', nameSnapshot(evidence))],
+    commands: [onExamined(...listRecoverySave(nameSnapshot(evidence)))],
   };
   return [
     ...(findRespondingMembers(evidence).length === 0 ? [] : [save]),

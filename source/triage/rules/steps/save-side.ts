@@ -1,3 +1,4 @@
+import { listRecoverySave } from '../../../messages/recovery-snapshot.js';
 import { onExamined, type TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterSide } from '../../evidence/split-brain/evidence.js';
 
@@ -9,4 +10,4 @@ export const nameSnapshot = ({ running, revision }: ClusterSide): string =>
 export const saveSideCommand = (side: ClusterSide): TypedCommand | undefined =>
   side.endpoint === undefined
     ? undefined
-    : { ...onExamined('snapshot', 'save', nameSnapshot(side)), endpoints: [side.endpoint] };
+    : { ...onExamined(...listRecoverySave(nameSnapshot(side))), endpoints: [side.endpoint] };

@@ -98,10 +98,10 @@ test("without a quorum, recover on a node saves the data, and leaves the node's 
   assert.match(guide.first.join(), /delete no volume.*no steps for a new cluster or a restore/u);
   assert.deepEqual(
     guide.ways.flatMap(({ steps }) =>
-      steps.flatMap(({ lines }) => lines.map((line) => line.replace(/ \S+\.db$/u, ''))),
+      steps.flatMap(({ lines }) => lines.map((line) => line.replace(/ \S+\.db\b/u, ''))),
     ),
     [
-      'etcdscope snapshot save',
+      'etcdscope snapshot save --consistency s',
       'kubectl -n shop get pods db-1 db-2',
       'kubectl -n shop logs --tail=50 db-1',
       'kubectl -n shop logs --tail=50 db-2',

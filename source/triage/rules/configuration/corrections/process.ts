@@ -1,9 +1,10 @@
+import { listRecoverySave } from '../../../../messages/recovery-snapshot.js';
 import { onExamined, withoutCluster } from '../../../../messages/typed-command.js';
 import type { ProcessDetails } from '../../../evidence/configuration/details.js';
 import { buildStep, joinAdvice } from '../../advice.js';
 import type { CorrectionTable } from '../../start/cause-advice.js';
 
-const save = onExamined('snapshot', 'save', 'before-restart.db');
+const save = onExamined(...listRecoverySave('before-restart.db'));
 
 export const processCorrections: CorrectionTable<ProcessDetails> = {
   'port-holder': [
