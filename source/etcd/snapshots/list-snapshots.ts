@@ -139,13 +139,19 @@ export async function findNewestSnapshot(
   const futureDated = await findFirstBackup(all.filter(({ timeMs }) => isFutureDated(timeMs, nowMs)));
   // A job may write a checksum or a log next to each backup.
   const named = sorted.filter(({ name }) => usualName.test(name));
-  const gaps = measureGaps((named.length > 0 ? named : sorted).map(({ timeMs }) => timeMs));
+  const timesMs = (named.length > 0 ? named : sorted).map(({ timeMs }) => timeMs);
+  let gaps: BackupGaps = { usualGapMs: measureGaps(timesMs).usualGapMs };
   let newest: NewestSnapshot['file'];
   let damaged: NewestSnapshot['damaged'];
-  for (const { path, name } of sorted) {
+  for (const { path, name, timeMs } of sorted) {
     const file = await inspectFile(path, name, true);
     if (isGood(file, isFile) && (file.kind === 'compressed' || (await isOwn(file)))) {
-      newest ??= file;
+      if (newest === undefined) {
+        newest = file;
+        // The time from this backup to a later damaged file is the outage itself, and must not extend the limit.
+        const { longestGapMs } = measureGaps(timesMs.filter((each) => each <= timeMs));
+        gaps = { ...gaps, longestGapMs };
+      }
       if (isWanted(file)) {
         return { file: newest, wanted: file, ...gaps, futureDated, damaged };
       }
