@@ -29,7 +29,7 @@ test('Rescue makes its plan again after the confirmation, and offers a new plan 
   const flags = [`--initial-advertise-peer-urls=${own}`, `--initial-cluster=m1=${own},m2=${lost}`];
   const data = `${host.root}/var/lib/etcd`;
   const restore = ['snapshot', 'restore', backup, `--data-dir=${data}`, '--name=m1', ...flags];
-  const restored = await runProgram(restore, { env: environment });
+  const restored = await runProgram([...restore, '--bump-revision=0'], { env: environment });
   assert.equal(restored.code, 0, restored.stderr);
   const writeUnit = (name: string) =>
     host.write({
