@@ -57,7 +57,7 @@ test('a restored cluster tells what its log cannot name, and its snapshot brings
     [['undelete', '/routes/old'], /1 revision may have deleted without naming it/u],
     [['undelete', '--prefix', '/never/'], /the write-ahead log proves nothing older/u],
     [
-      ['undelete', '--prefix', '/registry/'],
+      ['undelete', '--prefix', '/registry/', '--incident=all'],
       /undelete \/registry\/apiextensions\S+\/dbs\.acme\.io --file SNAPSHOT$/mu,
     ],
     [['undelete', '--prefix', '/routes/', '--dry-run', `--backups=${stale}`], /More may be missing/u],
