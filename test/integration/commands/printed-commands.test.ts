@@ -141,7 +141,10 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
       const id = (await client.maintenance.status()).header?.clusterId.toString(16);
       const copy = await run('cp /big /copy --dry-run');
       assert.match(copy, new RegExp(`^.*cluster 0*${id}`, 'u'));
-      assert.ok(copy.includes(`etcdscope reclaim --endpoints=${etcd.endpoints.join()}`), copy);
+      assert.match(
+        copy,
+        new RegExp(`etcdscope reclaim --snapshot \\S+ --endpoints=${etcd.endpoints.join()}`, 'u'),
+      );
       assert.match(await run('user add bob --no-password'), /user passwd bob --endpoints=/u);
     });
 
@@ -159,7 +162,7 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
         ['copy', '/large/', `--to=${etcd.endpoints.join()}`, '--dry-run'],
         { env },
       );
-      const hint = `env -u ETCDCTL_PASSWORD etcdscope reclaim --endpoints=${etcd.endpoints.join()}`;
+      const hint = `env -u ETCDCTL_PASSWORD etcdscope reclaim --snapshot \\S+ --endpoints=${etcd.endpoints.join()}`;
       assert.match(stdout + stderr, new RegExp(hint, 'u'));
     });
   });
