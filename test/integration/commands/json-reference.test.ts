@@ -29,6 +29,8 @@ const rareFields: ReadonlySet<string> = new Set([
   'Member status: metrics.peers[].roundTripP99Ms',
   'Report file: host.etcd.member',
   'Check: doubt',
+  // This needs a WAL that lacks a value. `compaction/undelete.test.ts` checks it.
+  'diff of a prefix: changes[].mayBeEqual',
   // These need Kubernetes. `report.test.ts` checks them.
   ...['Verdict', 'Problems[].code', 'Problems[].severity'].map((field) => `Report file: kubernetes${field}`),
   // Only systemd's journal has it.
