@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   chooseBump,
+  listBumpFlags,
   suggestCommonBump,
   warnOfEarlierRevision,
 } from '../../../../source/etcd/snapshots/revision-bump.js';
@@ -51,4 +52,9 @@ test('hosts that have seen different revisions suggest the same bump, which pass
     assert.deepEqual(others, []);
     assert.ok(100 + bump > Math.max(...seen));
   }
+});
+
+test('only a bump above 0 marks the history as compacted, as etcdutl requires', () => {
+  assert.deepEqual(listBumpFlags(500), ['--bump-revision', '500', '--mark-compacted']);
+  assert.deepEqual(listBumpFlags(0), ['--bump-revision', '0']);
 });
