@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -35,17 +35,19 @@ function pinnedDefinitions(): string[] | undefined {
   } catch {
     return undefined;
   }
+  const script = readFileSync(path.join(import.meta.dirname, '../../../scripts/build-etcd.sh'), 'utf8');
+  const release = /\[3\.6\]=(v[\d.]+)/u.exec(script)?.[1];
   const files = [
-    'etcd/api/v3@v3.6.16/mvccpb/kv.proto',
-    'etcd/api/v3@v3.6.16/authpb/auth.proto',
-    'etcd/api/v3@v3.6.16/etcdserverpb/rpc.proto',
-    'etcd/api/v3@v3.6.16/etcdserverpb/raft_internal.proto',
-    'etcd/api/v3@v3.6.16/etcdserverpb/etcdserver.proto',
-    'etcd/api/v3@v3.6.16/membershippb/membership.proto',
-    'etcd/server/v3@v3.6.16/lease/leasepb/lease.proto',
-    'etcd/server/v3@v3.6.16/etcdserver/api/v3lock/v3lockpb/v3lock.proto',
-    'etcd/server/v3@v3.6.16/etcdserver/api/v3election/v3electionpb/v3election.proto',
-    'etcd/server/v3@v3.6.16/storage/wal/walpb/record.proto',
+    `etcd/api/v3@${release}/mvccpb/kv.proto`,
+    `etcd/api/v3@${release}/authpb/auth.proto`,
+    `etcd/api/v3@${release}/etcdserverpb/rpc.proto`,
+    `etcd/api/v3@${release}/etcdserverpb/raft_internal.proto`,
+    `etcd/api/v3@${release}/etcdserverpb/etcdserver.proto`,
+    `etcd/api/v3@${release}/membershippb/membership.proto`,
+    `etcd/server/v3@${release}/lease/leasepb/lease.proto`,
+    `etcd/server/v3@${release}/etcdserver/api/v3lock/v3lockpb/v3lock.proto`,
+    `etcd/server/v3@${release}/etcdserver/api/v3election/v3electionpb/v3election.proto`,
+    `etcd/server/v3@${release}/storage/wal/walpb/record.proto`,
     'raft/v3@v3.6.0/raftpb/raft.proto',
   ].map((file) => path.join(cache, 'go.etcd.io', file));
   return files.every((file) => existsSync(file)) ? files : undefined;
