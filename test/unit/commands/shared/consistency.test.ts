@@ -4,7 +4,6 @@ import { loadCommands } from '../../../../source/commands/registry.js';
 
 /** The commands that only read, take `--file`, and need no `withConsistency`, with the reason. */
 const exempt: Readonly<Record<string, string>> = {
-  snapshot: 'saves a file, and warns of a member without a leader',
   watch: 'follows a watch, which reports a member without a leader',
 };
 

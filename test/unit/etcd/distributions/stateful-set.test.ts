@@ -81,7 +81,8 @@ test('no finding and no guide about pods has a command for a host', () => {
     // The other examples have facts from the files of a member's host.
     const remote = ['certificate-files', 'backup-store'].includes(rule) ? [] : examples;
     for (const example of remote.filter(
-      ({ host, installations, members }) => !host && !installations?.length && members.length > 0,
+      ({ host, installations, backupUnits, members }) =>
+        !host && !installations?.length && !backupUnits && members.length > 0,
     )) {
       const evidence = { ...example, members: example.members.map(toPod) };
       const advice = judgeCluster(evidence).map((finding) => nextText(finding, noCommandFlags));
