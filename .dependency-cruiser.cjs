@@ -25,6 +25,7 @@ const orders = {
     'files',
     'snapshots',
     'client',
+    'ranges',
     'backup-store',
     'destination',
     'concurrency',
@@ -194,7 +195,7 @@ module.exports = {
       'pure folders do no I/O',
       {
         path: [
-          '^source/(base/text|etcd/metrics|kubernetes/(codec|objects|tail)|keyspace/(tree|search|history|values))/',
+          '^source/(base/text|etcd/(metrics|ranges)|kubernetes/(codec|objects|tail)|keyspace/(tree|search|history|values))/',
           `^source/inspector/(state|ui|keymap|${domains}/view)/|^source/inspector/${domains}/[^/]+\\.ts$`,
           '^node-core/(raft|formats/schema)/',
         ],

@@ -1,9 +1,9 @@
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import type { EtcdClient } from '../etcd/client/api.js';
+import { RangeBatch } from '../etcd/ranges/range-batch.js';
 import { readDatabaseBytes } from './search/database-bytes.js';
 import { Budget, ratesFor } from './tree/budget.js';
 import type { ListingPorts } from './tree/listing.js';
-import { RangeBatch } from './tree/range-batch.js';
 
 /** Creates the reads of one command. They share one budget, so that the command does not load the cluster. */
 export function createPacedReads(

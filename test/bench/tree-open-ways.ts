@@ -2,9 +2,9 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { prefixEnd, toBytes } from '../../source/base/bytes/byte-string.js';
 import type { EtcdClient } from '../../source/etcd/client/api.js';
+import { RangeBatch } from '../../source/etcd/ranges/range-batch.js';
 import { Budget } from '../../source/keyspace/tree/budget.js';
 import { DirectoryListing } from '../../source/keyspace/tree/listing.js';
-import { RangeBatch } from '../../source/keyspace/tree/range-batch.js';
 import { registryLayout } from '../../source/kubernetes/codec/registry-children.js';
 
 /** A directory whose children are to be listed and counted. */

@@ -4,7 +4,7 @@ import { keyText, safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
 import { mayChange } from '../../etcd/client/granted-keys.js';
-import { KeyScan } from '../../keyspace/search/key-scan.js';
+import { KeyScan } from '../../etcd/ranges/key-scan.js';
 import { sampleUsage, surveyUsage } from '../../keyspace/search/usage.js';
 import { defaultSeparator } from '../../keyspace/tree/separator.js';
 import { RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
@@ -203,10 +203,7 @@ async function measureSource(
   await ports.onPhase(
     `reading about ${byteSize(bytes)} of the source, which may allow larger values than the target`,
   );
-  const scan = new KeyScan(
-    { prefix: source.prefix, from: source.prefix, revision: 0, total: keys, withValues: true },
-    source.reads,
-  );
+  const scan = new KeyScan({ prefix: source.prefix, withValues: true }, source.reads);
   let volume = noWrites;
   while (!scan.done) {
     for (const { key, value } of await scan.next(signal)) {

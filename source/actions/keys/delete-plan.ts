@@ -97,7 +97,7 @@ export async function countDeletion(
   // From 3.7 on, etcd leaves the lease out of a keys-only range.
   const withValues = count === 1;
   let hasNoLease = withValues;
-  for await (const page of scanSelected(ports, selection, { revision, total: count, withValues })) {
+  for await (const page of scanSelected(ports, selection, { revision, withValues })) {
     // A page never spans two parts.
     const part = findPart(selection, page[0]?.key);
     if (part === undefined) {
@@ -236,7 +236,6 @@ export const recallDeletion = (selection: KeySet, revision: number, total?: numb
     list: async function* (ports) {
       for await (const page of scanSelected(ports, selection, {
         revision,
-        total,
         withValues: false,
         isPast: total === undefined,
       })) {

@@ -6,8 +6,8 @@ import { isCompacted } from '../../etcd/client/read-failure.js';
 import { writeUserFile } from '../../etcd/files/user-file.js';
 import { guardPath } from '../../etcd/files/write-guard.js';
 import { describeMissing, type KeySet } from '../edit/selection.js';
-import { formatFileEnd, formatFileKey, formatFileStart, keyFileBytesMax } from './key-file.js';
-import { countSelected, type KeysPorts, scanSelected } from './read-keys.js';
+import { formatFileEnd, formatFileKeys, formatFileStart, keyFileBytesMax } from './key-file.js';
+import { countSelected, type KeysPorts, scanSelectedPages } from './read-keys.js';
 
 export interface ExportRequest {
   readonly selection: KeySet;
@@ -48,13 +48,12 @@ export async function exportKeys(ports: KeysPorts, request: ExportRequest): Prom
     let written = 0;
     const bytes = await writeUserFile(path, overwrites ? 'replace' : 'new', async (file) => {
       await file.append(formatFileStart(revision));
-      for await (const page of scanSelected(ports, selection, {
+      for await (const page of scanSelectedPages(ports, selection, {
         revision,
-        total: count,
         withValues: true,
         isPast: true,
       })) {
-        await file.append(page.map((kv, index) => formatFileKey(kv, written + index)).join(''));
+        await file.append(formatFileKeys(page, written === 0));
         written += page.length;
         ports.onProgress?.(`exported ${formatNumber(written)} of ${formatCount(count, 'key')}`);
       }

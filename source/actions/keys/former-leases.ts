@@ -2,8 +2,8 @@
 
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { RangeBatch } from '../../etcd/ranges/range-batch.js';
 import { parseLockKey } from '../../keyspace/leases/locks.js';
-import { RangeBatch } from '../../keyspace/tree/range-batch.js';
 import { message, type Part, type Text } from '../../messages/message.js';
 import { nameKey } from '../edit/selection.js';
 import type { PlanCheck } from '../plans/plan.js';

@@ -3,11 +3,11 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { exactUtf8OfFile } from '../../../node-core/shared/text-file.js';
+import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { bufferOf } from '../../base/bytes/buffer-of.js';
-import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import { JsonReader, type JsonScalar, nameField } from '../../base/text/json-reader.js';
 import { formatCount } from '../../base/text/quantities.js';
-import type { ScannedKey } from '../../keyspace/search/key-scan.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
@@ -24,11 +24,15 @@ const toBase64 = (bytes: Uint8Array): string => bufferOf(bytes).toString('base64
 
 export const formatFileStart = (revision: number): string => `{"header":{"revision":${revision}},"kvs":[`;
 
-export function formatFileKey(kv: ScannedKey, index: number): string {
-  const { key, createRevision = 0, modRevision, version, value = new Uint8Array(), lease } = kv;
-  const revisions = `"create_revision":${createRevision},"mod_revision":${modRevision},"version":${version}`;
-  const leased = lease === 0n ? '' : `,"lease":${lease}`;
-  return `${index === 0 ? '' : ','}\n{"key":"${toBase64(toBytes(key))}",${revisions},"value":"${toBase64(value)}"${leased}}`;
+export function formatFileKeys(kvs: readonly KeyValue[], isFirst: boolean): Uint8Array {
+  let text = '';
+  for (const { key, createRevision, modRevision, version, value, lease } of kvs) {
+    const revisions = `"create_revision":${createRevision},"mod_revision":${modRevision},"version":${version}`;
+    const leased = lease === 0n ? '' : `,"lease":${lease}`;
+    text += `,\n{"key":"${toBase64(key)}",${revisions},"value":"${toBase64(value)}"${leased}}`;
+  }
+  // The text is ASCII, which Latin-1 copies without a check.
+  return Buffer.from(text, 'latin1').subarray(isFirst ? 1 : 0);
 }
 
 export const formatFileEnd = (count: number): string => `\n],"count":${count}}\n`;

@@ -1,7 +1,7 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { ResponseSize } from '../../etcd/client/response-size.js';
-import { RangeBatch } from '../../keyspace/tree/range-batch.js';
+import { RangeBatch } from '../../etcd/ranges/range-batch.js';
 import type { KeysPorts } from './read-keys.js';
 
 /** A key, and the revision to read it at: 0 for the newest. */

@@ -16,7 +16,7 @@ import {
 } from '../../../proto/generated/etcdserverpb.js';
 import { type ByteString, keyAfter, toBytes } from '../../base/bytes/byte-string.js';
 import { isDenied, isTooLarge } from '../../etcd/client/read-failure.js';
-import { RangeBatch } from '../../keyspace/tree/range-batch.js';
+import { RangeBatch } from '../../etcd/ranges/range-batch.js';
 import { sealedChangesMin } from './batch-seal.js';
 import type { KeyChange } from './key-change.js';
 import type { KeysPorts } from './read-keys.js';

@@ -1,9 +1,10 @@
+import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { KeyScan, type ScannedKey, type ScanStart } from '../../keyspace/search/key-scan.js';
+import { KeyScan, type ScannedKey, type ScanStart, toScannedKey } from '../../etcd/ranges/key-scan.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import type { ObservePorts } from '../../triage/probe.js';
-import { findSharedPrefix, type KeySet, listParts } from '../edit/selection.js';
+import { type KeySet, listParts } from '../edit/selection.js';
 
 /** The I/O of an action on many keys. The client delivers stored bytes. */
 export interface KeysPorts extends ObservePorts {
@@ -40,18 +41,33 @@ export async function countSelected(
   return sum;
 }
 
-/** Reads the selected keys in pages. No stream is used, because it would stay open while a slow caller writes. */
-export async function* scanSelected(
-  { reads: { stream: _, ...reads }, signal }: Pick<KeysPorts, 'reads' | 'signal'>,
+type SelectedStart = Pick<ScanStart, 'revision' | 'isPast' | 'withValues'>;
+
+/** Reads the selected keys in pages, as views into their responses. */
+export async function* scanSelectedPages(
+  { reads, signal }: Pick<KeysPorts, 'reads' | 'signal'>,
   keys: KeySet,
-  start: Pick<ScanStart, 'revision' | 'total' | 'isPast' | 'withValues'>,
-): AsyncGenerator<readonly ScannedKey[]> {
-  const total = keys.kind === 'marked' ? undefined : start.total;
-  for (const part of listParts(keys)) {
-    const { from, to } = part;
-    const scan = new KeyScan({ ...start, total, prefix: findSharedPrefix(part), from, to }, reads);
+  start: SelectedStart,
+): AsyncGenerator<readonly KeyValue[]> {
+  for (const { from, to } of listParts(keys)) {
+    const scan = new KeyScan({ ...start, prefix: '', from, to }, reads);
     while (!scan.done) {
-      yield await scan.next(signal);
+      yield await scan.nextPage(signal);
     }
+  }
+}
+
+/** Reads the selected keys for a change. No stream is used, because it would stay open while a slow caller writes. */
+export async function* scanSelected(
+  { reads, signal }: Pick<KeysPorts, 'reads' | 'signal'>,
+  keys: KeySet,
+  start: SelectedStart,
+): AsyncGenerator<readonly ScannedKey[]> {
+  for await (const page of scanSelectedPages(
+    { reads: { ...reads, stream: undefined }, signal },
+    keys,
+    start,
+  )) {
+    yield page.map((kv) => toScannedKey(kv, start.withValues));
   }
 }

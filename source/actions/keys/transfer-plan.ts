@@ -159,9 +159,9 @@ async function* listPuts(
   ports: KeysPorts,
   transfer: Omit<Transfer, 'count'> & Partial<Transfer>,
 ): AsyncGenerator<readonly PutChange[]> {
-  const { change, source, target, revision, count } = transfer;
+  const { change, source, target, revision } = transfer;
   // A move checks each source when it writes, so it may continue after a compaction.
-  const start = { revision, total: count, withValues: true, isPast: change === 'copy' };
+  const start = { revision, withValues: true, isPast: change === 'copy' };
   for await (const page of scanSelected(ports, source, start)) {
     yield page.map(({ key, value = new Uint8Array(), lease }) => ({
       put: { key: target + key.slice(source.from.length), value, lease },

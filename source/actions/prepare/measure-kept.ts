@@ -1,12 +1,12 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { KeyScan } from '../../etcd/ranges/key-scan.js';
 import { scaleTimeout } from '../../host/probe-budget.js';
 import { planReplay } from '../../keyspace/history/replay/plan-replay.js';
 import { sizeOf, tallyChanges, toPrefixRanges } from '../../keyspace/history/replay-revisions.js';
 import type { MeasuringPorts } from '../../keyspace/largest-kinds.js';
 import type { LeaseCount } from '../../keyspace/leases/pile.js';
 import { sumOfRows } from '../../keyspace/search/describe-usage.js';
-import { KeyScan } from '../../keyspace/search/key-scan.js';
 import { sampleUsage, surveyUsage, type UsagePorts } from '../../keyspace/search/usage.js';
 import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
 import { defaultSeparator } from '../../keyspace/tree/separator.js';
@@ -77,9 +77,7 @@ async function readKeys(ports: UsagePorts, revision: number): Promise<KeysRead> 
   const { keys, bytes = 0, errorBytes } = await sampleKeys(ports, revision);
   const leastBytes = bytes - errorBytes;
   const isCheap = keys <= unaskedKeysMax && leastBytes <= scanBytesMax;
-  // A stream would continue to send values after the limit.
-  const { stream: _, ...paged } = ports;
-  const scan = new KeyScan({ prefix: '', revision, isPast: true, withValues: true }, paged);
+  const scan = new KeyScan({ prefix: '', revision, isPast: true, withValues: true, isOnDemand: true }, ports);
   const records: KeptRecord[] = [];
   while (isCheap && !scan.done && scan.cost.bytes <= scanBytesMax) {
     const page = await scan.next(ports.signal).catch(() => undefined);

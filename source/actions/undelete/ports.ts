@@ -1,8 +1,8 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { RangeBatch } from '../../etcd/ranges/range-batch.js';
 import type { KeyRanges } from '../../keyspace/history/replay-revisions.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
-import { RangeBatch } from '../../keyspace/tree/range-batch.js';
 import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 

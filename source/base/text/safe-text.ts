@@ -144,6 +144,16 @@ export function keyLine(key: Uint8Array): string {
   return renderBytes(key, (text) => safeString(text.replaceAll('\\', '\\\\')));
 }
 
+/** True for printable ASCII without a backslash, which `keyLine` leaves as it is. */
+export function isPlainKey(key: Uint8Array): boolean {
+  for (const byte of key) {
+    if (byte < 0x20 || byte > 0x7e || byte === 0x5c) {
+      return false;
+    }
+  }
+  return true;
+}
+
 /** Formats a key for people. Unlike `keyLine`, it shows a space at the end, as `\x20`. */
 export function keyText(key: Uint8Array): string {
   const line = keyLine(key);

@@ -5,7 +5,8 @@ import { cutEnd } from '../../base/text/cells.js';
 import { bytesField, type Json, leaseField, versionFields } from '../../base/text/json-output.js';
 import { prettyJson } from '../../base/text/pretty-json.js';
 import { formatCount, formatKnown, formatNumber } from '../../base/text/quantities.js';
-import { keyLine, keyText, safeText } from '../../base/text/safe-text.js';
+import { isPlainKey, keyLine, keyText, safeText } from '../../base/text/safe-text.js';
+import { measureBytes } from '../../etcd/ranges/scan-plan.js';
 import { previewText } from '../../keyspace/watch/preview.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { describeValue, type KubeValue } from '../../kubernetes/codec/describe.js';
@@ -145,7 +146,7 @@ export class KeyPrinter {
     this.#list ??= await this.#printer.beginList<KeyValue>({
       name: 'kvs',
       json: (kv) => maskedJson(kv, options, this.remarks),
-      text: { exact: createTextView(options, this.remarks) },
+      text: { exact: createPageView(options, this.remarks) },
       table: {
         columns: options.keysOnly ? columns : [...columns, rightAligned('SIZE'), 'VALUE'],
         row: (kv) => tableRow(kv, options),
@@ -238,6 +239,36 @@ function tableValue(kv: KeyValue, options: PrintOptions): string {
 }
 
 const lineEnd = Buffer.from('\n');
+
+/** A pipe gets most keys and all values as they are stored, so their bytes are copied from the response. */
+function createPageView(
+  options: PrintOptions,
+  remarks: Set<string>,
+): (kvs: readonly KeyValue[]) => Uint8Array {
+  const view = createTextView(options, remarks);
+  const { isTerminal, isHex, keysOnly, valuesOnly } = options;
+  return (kvs) => {
+    if (isTerminal || isHex || !kvs.every(({ key }) => isPlainKey(key))) {
+      return Buffer.concat(kvs.flatMap(view));
+    }
+    const lines = Buffer.allocUnsafe(measureBytes(kvs) + 2 * kvs.length);
+    let length = 0;
+    const addLine = (bytes: Uint8Array): void => {
+      lines.set(bytes, length);
+      lines[length + bytes.length] = 0x0a;
+      length += bytes.length + 1;
+    };
+    for (const { key, value } of kvs) {
+      if (!valuesOnly) {
+        addLine(key);
+      }
+      if (!keysOnly) {
+        addLine(value);
+      }
+    }
+    return lines.subarray(0, length);
+  };
+}
 
 /**
  * Prints as etcdctl does: the key on one line, the value on the next. Keys are always escaped, because a pipe

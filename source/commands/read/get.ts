@@ -1,21 +1,19 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import {
   type RangeRequest,
-  type RangeResponse,
+  RangeResponse,
   RangeRequest_SortOrder as SortOrder,
   RangeRequest_SortTarget as SortTarget,
 } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
-import { endOfKeys, fromBytes, keyAfter, sharedLength, toBytes } from '../../base/bytes/byte-string.js';
 import { suggestHex } from '../../base/text/escape-hint.js';
 import { formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { spanOf } from '../../etcd/client/granted-keys.js';
-import { ResponseSize } from '../../etcd/client/response-size.js';
+import { KeyScan } from '../../etcd/ranges/key-scan.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
-import { KeyScan, type ScannedKey, type ScanStart } from '../../keyspace/search/key-scan.js';
 import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
 import { type Command, type CommandIo, type Invocation, UsageError } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
@@ -30,10 +28,6 @@ import { writeHint } from '../shared/output/hint.js';
 import { managedFieldsFlag } from '../shared/output/stored-value.js';
 import { type CommandPast, incompletePast, pastBackupsFlag } from '../shared/past.js';
 import { decodesValues, KeyPrinter } from './get-printer.js';
-
-/** Keys in the first request, which serves most calls alone. The values have unknown sizes, and must fit the memory. */
-const firstKeys = 2_000;
-const firstValues = 32;
 
 const revisionFilters = [
   { name: 'min-create-rev', field: 'minCreateRevision', words: 'created at or after' },
@@ -231,24 +225,28 @@ async function printPages(
   printer: KeyPrinter,
   io: CommandIo,
 ): Promise<number> {
-  let remaining = Number.isNaN(limit) || limit === 0 ? Number.POSITIVE_INFINITY : limit;
-  const pageKeys = request.keysOnly === true ? firstKeys : firstValues;
-  const first = await new ResponseSize(pageKeys, pageKeys).request(remaining, (keys) =>
-    client.kv.range({ ...request, limit: keys }, { signal: io.signal }),
+  const { key = new Uint8Array(), rangeEnd = new Uint8Array(), revision } = request;
+  const scan = new KeyScan(
+    {
+      prefix: '',
+      ...spanOf({ key, rangeEnd }),
+      isOneKey: rangeEnd.length === 0,
+      revision,
+      isPast: true,
+      withValues: request.keysOnly !== true,
+      limit: limit || undefined,
+    },
+    createPacedReads(client, io),
   );
+  const page = await scan.nextPage(io.signal);
+  const first = scan.first ?? RangeResponse.create();
   refuseLargeRange(first.count, limit);
-  await printer.printPage(first.kvs);
-  remaining -= first.kvs.length;
-  const scan = first.more
-    ? new KeyScan(describeRest(request, first), createPacedReads(client, io))
-    : undefined;
-  while (scan?.done === false && remaining > 0) {
-    const page = (await scan.next(io.signal).catch(explainCompaction)).slice(0, remaining);
-    await printer.printPage(page.map(toKeyValue));
-    remaining -= page.length;
+  await printer.printPage(page);
+  while (!scan.done) {
+    await printer.printPage(await scan.nextPage(io.signal).catch(explainCompaction));
   }
   await printer.end(first);
-  return Math.max(first.kvs.length, first.count);
+  return Math.max(page.length, first.count);
 }
 
 function explainCompaction(error: unknown): never {
@@ -259,27 +257,6 @@ function explainCompaction(error: unknown): never {
     );
   }
   throw error;
-}
-
-/** The keys after the first response, at its revision. */
-function describeRest(request: Partial<RangeRequest>, { kvs, count, header }: RangeResponse): ScanStart {
-  const { key = new Uint8Array(), rangeEnd = new Uint8Array() } = request;
-  const [start, end] = [fromBytes(key), fromBytes(rangeEnd)];
-  const to = end === '\0' ? endOfKeys : end;
-  const last = kvs.at(-1);
-  return {
-    prefix: start.slice(0, sharedLength(start, to)),
-    from: last === undefined ? start : keyAfter(fromBytes(last.key)),
-    to,
-    total: count - kvs.length,
-    revision: request.revision || (header?.revision ?? 0),
-    isPast: true,
-    withValues: request.keysOnly !== true,
-  };
-}
-
-function toKeyValue({ key, value = new Uint8Array(), createRevision = 0, ...facts }: ScannedKey): KeyValue {
-  return { ...facts, createRevision, key: toBytes(key), value };
 }
 
 function refuseLargeRange(count: number, limit: number): void {

@@ -23,7 +23,7 @@ export async function confirmExtent(
   reads: ListingPorts,
   { flags, io }: Invocation,
 ): Promise<SearchExtent> {
-  const extent = await measureExtent(options, reads, io.signal);
+  const extent = await measureExtent(options, reads, io.signal, flags.has('yes'));
   if (extent.keys === 0 && options.prefix !== '') {
     await writeHint(io, `no key begins with "${keyText(toBytes(options.prefix))}"\n`);
   } else if (isLargeRead(extent)) {

@@ -1,7 +1,7 @@
 import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
-import { boundHeap } from '../../base/heap-bounds.js';
+import { boundTransferHeap } from '../../base/heap-bounds.js';
 import { bytesField } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyLine, keyText, safeText } from '../../base/text/safe-text.js';
@@ -147,7 +147,7 @@ async function searchKeys(
   const extent = await confirmExtent(options, reads, invocation);
   const job = new KeySearch(options, extent, reads);
   const output = new SearchOutput(options, createPrinter(invocation), io);
-  boundHeap();
+  boundTransferHeap();
   const failure = await searchToEnd(job, (found, report) => output.showMatches(found, report), io.signal);
   await output.finish(job, failure, past);
   if (io.signal.aborted) {

@@ -1,9 +1,10 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
+import { UnreadableRangeError } from '../../etcd/ranges/range-ports.js';
 import { searchRegistry } from '../../keyspace/search/find-registry.js';
 import { countKinds, readTypes } from '../../keyspace/storage/read-types.js';
-import { type ListingPorts, UnreadableRangeError } from '../../keyspace/tree/listing.js';
+import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import { countKindParts, resourceName } from '../../kubernetes/codec/registry-key.js';
 import { createKeyring } from '../../kubernetes/encryption/create-keyring.js';
 import {

@@ -2,8 +2,6 @@ import { isTooLarge } from './read-failure.js';
 
 /** Target size of a response, in bytes. The member writes it in one piece while other requests wait. */
 const targetBytes = 1_000_000;
-/** A bulk read gets larger responses only if they arrive within this time. */
-const targetMs = 1_000;
 
 /** Bytes of values whose sending costs a member about as much as visiting a key. */
 export const bytesOfVisit = 500;
@@ -14,20 +12,15 @@ export const bytesOfVisit = 500;
  */
 export class ResponseSize {
   readonly #max: number;
-  readonly #bytes: number;
-  readonly #growth: number;
   #next: number;
 
   /**
    * @param first values in the first request
    * @param max values in any request
-   * @param bulk a larger target size and faster growth, for a reader of all values
    */
-  constructor(first: number, max: number, bulk?: { readonly bytes: number; readonly growth: number }) {
+  constructor(first: number, max: number) {
     this.#next = first;
     this.#max = max;
-    this.#bytes = bulk?.bytes ?? targetBytes;
-    this.#growth = bulk?.growth ?? 2;
   }
 
   /**
@@ -48,13 +41,12 @@ export class ResponseSize {
     }
   }
 
-  /** Adjusts the number of values to the size and the latency of a response. */
-  recordResponse(values: number, bytes: number, ms = 0): void {
+  /** Adjusts the number of values to the size of a response. */
+  recordResponse(values: number, bytes: number): void {
     if (values === 0) {
       return;
     }
-    const inTime = ms === 0 ? this.#bytes : Math.max(targetBytes, (bytes / ms) * targetMs);
-    const fitting = Math.floor((Math.min(this.#bytes, inTime) * values) / Math.max(1, bytes));
-    this.#next = Math.max(1, Math.min(this.#max, fitting, this.#growth * this.#next));
+    const fitting = Math.floor((targetBytes * values) / Math.max(1, bytes));
+    this.#next = Math.max(1, Math.min(this.#max, fitting, 2 * this.#next));
   }
 }

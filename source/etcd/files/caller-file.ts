@@ -13,7 +13,7 @@ import type { GuardOptions } from './write-guard.js';
 export function writeCallerFile(
   path: string,
   place: Place,
-  pieces: readonly string[],
+  pieces: readonly (string | Uint8Array)[],
   sudo: Sudo | undefined,
   options?: GuardOptions,
 ): Promise<boolean> {

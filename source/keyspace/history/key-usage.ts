@@ -6,7 +6,7 @@
 import { type Event, Event_EventType, type KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
-import { KeyScan } from '../search/key-scan.js';
+import { KeyScan } from '../../etcd/ranges/key-scan.js';
 import type { KeyUsagePlan, KeyUsagePorts } from './key-usage-plan.js';
 import { countOldRevisions } from './old-revisions.js';
 import { sizeOf, tallyChanges, toPrefixRanges } from './replay-revisions.js';

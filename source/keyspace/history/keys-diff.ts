@@ -1,6 +1,6 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import { KeyScan, type ScannedKey, type ScanStart } from '../../etcd/ranges/key-scan.js';
 import { describeReencryption } from '../../kubernetes/codec/describe-storage.js';
-import { KeyScan, type ScannedKey, type ScanStart } from '../search/key-scan.js';
 import type { ListingPorts } from '../tree/listing.js';
 
 /** A key with the revisions that etcd keeps for it. */

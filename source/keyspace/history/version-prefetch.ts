@@ -10,8 +10,8 @@ import type { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { isCompacted, isUnknownPast } from '../../etcd/client/read-failure.js';
 import { bytesOfVisit, ResponseSize } from '../../etcd/client/response-size.js';
+import type { RangeBatch } from '../../etcd/ranges/range-batch.js';
 import type { ListingPorts } from '../tree/listing.js';
-import type { RangeBatch } from '../tree/range-batch.js';
 import { middle } from './absence-search.js';
 import type { Past } from './log/past.js';
 

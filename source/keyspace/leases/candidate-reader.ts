@@ -1,9 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { bytesOfVisit, ResponseSize } from '../../etcd/client/response-size.js';
+import type { RangeBatch } from '../../etcd/ranges/range-batch.js';
+import { queryVisits } from '../../etcd/ranges/range-ports.js';
 import type { ListingPorts } from '../tree/listing.js';
-import { queryVisits } from '../tree/listing.js';
-import type { RangeBatch } from '../tree/range-batch.js';
 
 type Ports = ListingPorts & { readonly batch: RangeBatch };
 

@@ -48,17 +48,17 @@ export function describeReadingCost(
   return `${size} in ${formatNumber(requests)} requests or more, ${duration(seconds * 1_000)} or more, rate-limited to protect the member`;
 }
 
-/** Keys in a response without values, approximately. */
-const keysPerResponse = 350;
+/** The largest pages of a scan. */
+const keysPerResponse = 2_000;
 const bytesPerResponse = 1_000_000;
-/** Visits that the server makes for each key of a paged range: 5 for some thousand keys, 10 for a million. */
-const visitsOfKey = 10;
+/** The least that a scan takes from the budget for each key: one read, and a few counts. */
+const visitsOfKey = 2;
 
 function estimateReadingTime(
   keys: number,
   bytes: number,
 ): { readonly requests: number; readonly seconds: number } {
-  const requests = Math.ceil(keys / keysPerResponse) + Math.ceil(bytes / bytesPerResponse);
+  const requests = Math.ceil(Math.max(keys / keysPerResponse, bytes / bytesPerResponse));
   const { keysPerSecond, requestsPerSecond, savedSeconds } = defaultRates;
   const visits = keys * visitsOfKey + bytes / bytesOfVisit;
   const paced = Math.max(visits / keysPerSecond, requests / requestsPerSecond) - savedSeconds;
@@ -66,5 +66,5 @@ function estimateReadingTime(
 }
 
 /** Highest rates of one connection. */
-const keysReadPerSecond = 200_000;
-const bytesReadPerSecond = 50_000_000;
+const keysReadPerSecond = 500_000;
+const bytesReadPerSecond = 200_000_000;

@@ -1,23 +1,26 @@
 /** Runs a search in names or values, and measures its cost before. */
 
+import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { bufferOf } from '../../base/bytes/buffer-of.js';
-import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import { type ByteString, fromBytes, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import { createViewSearch } from '../../base/bytes/view-search.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { isLargeRead } from '../../base/large-read.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { KeySpan } from '../../etcd/client/granted-keys.js';
+import { KeyScan, type ScanCost, type ScanShift } from '../../etcd/ranges/key-scan.js';
+import { UnreadableRangeError } from '../../etcd/ranges/range-ports.js';
 import { DamageFinder } from '../../kubernetes/codec/damage.js';
 import { isEncrypted } from '../../kubernetes/codec/envelope.js';
 import { explainOpaqueValue } from '../../kubernetes/codec/explain-unreadable.js';
 import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import { RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
-import type { FoundKey } from '../tree/discovery.js';
-import { type ListingPorts, UnreadableRangeError } from '../tree/listing.js';
+import { type FoundKey, toFoundKey } from '../tree/discovery.js';
+import type { ListingPorts } from '../tree/listing.js';
 import { defaultSeparator } from '../tree/separator.js';
 import { BestMatches, type RankedKey } from './best-matches.js';
 import { findBytesBound, limitEstimate, type ReadingSize } from './database-bytes.js';
 import { createJsonMatcher } from './json-matcher.js';
-import { KeyScan, type ScanCost, type ScannedKey, type ScanShift } from './key-scan.js';
 import { type KeyMatcher, keyMatcher, type MatchMode } from './matcher.js';
 import { estimateRoughly, surveyUsage, type UsagePorts } from './usage.js';
 
@@ -53,11 +56,12 @@ export interface KeyMatch extends RankedKey, FoundKey {
 }
 
 /** Drops the value, which would keep its whole response in memory. */
-const toMatch = ({ value: _, ...found }: ScannedKey, score: number): KeyMatch => ({
-  ...found,
-  path: found.key,
-  score,
-});
+function toMatch(kv: KeyValue, score: number): KeyMatch {
+  const found = toFoundKey(kv);
+  return { ...found, path: found.key, score };
+}
+
+type ValueMatcher = (value: Buffer) => boolean;
 
 /** Returns true when the search reads values, not only keys. */
 export const readsValues = ({ value, damage }: SearchOptions): boolean =>
@@ -97,11 +101,13 @@ const keyBytes = 60;
 /**
  * Counts the keys to search. If the search reads values, it also reads a sample of them to estimate their
  * size.
+ * @param isConfirmed true if no decision depends on the size. The database's size then bounds a large search, because a sample is slow.
  */
 export async function measureExtent(
   options: SearchOptions,
   ports: ListingPorts,
   signal?: AbortSignal,
+  isConfirmed = false,
 ): Promise<SearchExtent> {
   const { prefix, revision } = options;
   await ports.budget.waitForRequest(signal);
@@ -120,6 +126,10 @@ export async function measureExtent(
   const extent = { keys: count, revision: at, bytes: count * keyBytes };
   if (!readsValues(options) || count === 0) {
     return extent;
+  }
+  const bound = isConfirmed && isLargeRead(extent) ? await findBytesBound(ports, signal) : undefined;
+  if (bound !== undefined && Number.isFinite(bound)) {
+    return { ...extent, bytes: bound, isUpperBound: true };
   }
   const bytes = await estimateValueBytes({ ...options, revision: at }, revision !== undefined, {
     ...ports,
@@ -141,13 +151,13 @@ export async function estimateValueBytes(
 
 /** Longest run before the search yields to the event loop. */
 const sliceMs = 8;
+/** Reading the clock takes longer than searching a small value. */
+const keysPerClockRead = 16;
 
 /** Searches every key below a prefix, page by page. Its memory does not grow with the number of keys. */
 export class KeySearch {
   readonly #options: SearchOptions;
   readonly #matches: KeyMatcher;
-  /** Undefined if any value matches. */
-  readonly #matchesValue: ((value: Buffer) => boolean) | undefined;
   readonly #scan: KeyScan;
   readonly #best: BestMatches<KeyMatch>;
   readonly #similar: { readonly matches: KeyMatcher; readonly best: BestMatches<KeyMatch> } | undefined;
@@ -159,11 +169,9 @@ export class KeySearch {
 
   /** @throws PatternError when the regular expression is not valid */
   constructor(options: SearchOptions, extent: SearchExtent, ports: ListingPorts) {
-    const { prefix, mode, pattern, value, damage, revision, kept, similarKept } = options;
+    const { prefix, mode, pattern, damage, revision, kept, similarKept } = options;
     this.#options = options;
     this.#matches = keyMatcher(mode, pattern);
-    this.#matchesValue =
-      value && (options.ignoresJsonLayout ? createJsonMatcher(value) : (stored) => stored.includes(value));
     this.#best = new BestMatches(kept);
     this.#similar =
       similarKept === undefined
@@ -173,7 +181,7 @@ export class KeySearch {
     this.#of = extent.keys;
     this.#ports = ports;
     const isPast = revision !== undefined;
-    const start = { prefix, total: extent.keys, revision: extent.revision, isPast };
+    const start = { prefix, revision: extent.revision, isPast };
     this.#scan = new KeyScan({ ...start, withValues: readsValues(options) }, ports);
   }
 
@@ -219,21 +227,21 @@ export class KeySearch {
    * called again.
    */
   async searchPage(signal?: AbortSignal): Promise<readonly KeyMatch[]> {
-    const page = await this.#scan.next(signal);
+    const page = await this.#scan.nextPage(signal);
+    const matchesValue = this.#createValueMatcher();
     const found: KeyMatch[] = [];
     let untilMs = this.#ports.nowMs() + sliceMs;
-    for (const scanned of page) {
-      const match = this.#fits(scanned);
-      if (match !== undefined && (match.damage === undefined || (await this.#isKept(scanned, signal)))) {
+    for (const [index, kv] of page.entries()) {
+      const match = this.#fits(kv, matchesValue);
+      if (match !== undefined && (match.damage === undefined || (await this.#isKept(kv, signal)))) {
         found.push(match);
       } else if (found.length === 0 && this.#best.count === 0) {
-        this.#keepIfSimilar(scanned);
+        this.#keepIfSimilar(kv);
       }
-      if (this.#ports.nowMs() < untilMs) {
-        continue;
+      if (index % keysPerClockRead === 0 && this.#ports.nowMs() >= untilMs) {
+        await this.#ports.pause?.();
+        untilMs = this.#ports.nowMs() + sliceMs;
       }
-      await this.#ports.pause?.();
-      untilMs = this.#ports.nowMs() + sliceMs;
     }
     for (const match of found) {
       this.#best.add(match);
@@ -247,13 +255,13 @@ export class KeySearch {
   }
 
   /** An application may store anything. A failed probe counts the value as unreadable: its page cannot be read again. */
-  async #isKept({ key, value }: ScannedKey, signal: AbortSignal | undefined): Promise<boolean> {
+  async #isKept({ key, value }: KeyValue, signal: AbortSignal | undefined): Promise<boolean> {
     const revision = this.#options.revision ?? 0;
     this.#probe ??= new RegistryProbe({
       range: (request) => this.#ports.range({ ...request, revision }, { signal }),
     });
     try {
-      return await this.#probe.isKept(key, value, this.#damage?.roots);
+      return await this.#probe.isKept(fromBytes(key), value, this.#damage?.roots);
     } catch (error) {
       this.#probe = undefined;
       this.#unreadable.add(`its owner is unknown: ${explainError(error)}`);
@@ -261,37 +269,43 @@ export class KeySearch {
     }
   }
 
-  #keepIfSimilar(scanned: ScannedKey): void {
-    const score = this.#similar?.matches(scanned.key);
+  /** A matcher serves one page, because a buffer may get other contents later. Undefined if any value matches. */
+  #createValueMatcher(): ValueMatcher | undefined {
+    const { value, ignoresJsonLayout } = this.#options;
+    return value && (ignoresJsonLayout ? createJsonMatcher(value) : createViewSearch(value));
+  }
+
+  #keepIfSimilar(kv: KeyValue): void {
+    const score = this.#similar?.matches(fromBytes(kv.key));
     if (score !== undefined) {
-      this.#similar?.best.add(toMatch(scanned, score));
+      this.#similar?.best.add(toMatch(kv, score));
     }
   }
 
-  #fits(scanned: ScannedKey): KeyMatch | undefined {
-    const { key, value } = scanned;
-    if (this.#matchesValue !== undefined && (value === undefined || !this.#matchesValue(bufferOf(value)))) {
-      this.#countIfUnreadable(key, value);
+  #fits(kv: KeyValue, matchesValue: ValueMatcher | undefined): KeyMatch | undefined {
+    const { value } = kv;
+    if (matchesValue?.(bufferOf(value)) === false) {
+      this.#countIfUnreadable(kv);
       return undefined;
     }
+    const key = fromBytes(kv.key);
     const score = this.#matches(key);
     if (score === undefined) {
       return undefined;
     }
     if (this.#damage === undefined) {
-      return toMatch(scanned, score);
+      return toMatch(kv, score);
     }
-    const bytes = value ?? new Uint8Array();
-    const damage = this.#damage.find(key, bytes) ?? this.#options.damage?.findMore?.(key, bytes);
-    if (damage === undefined && value !== undefined && isEncrypted(value)) {
-      this.#countIfUnreadable(key, value);
+    const damage = this.#damage.find(key, value) ?? this.#options.damage?.findMore?.(key, value);
+    if (damage === undefined && isEncrypted(value)) {
+      this.#countIfUnreadable(kv);
     }
-    return damage === undefined ? undefined : { ...toMatch(scanned, score), damage };
+    return damage === undefined ? undefined : { ...toMatch(kv, score), damage };
   }
 
-  #countIfUnreadable(key: ByteString, value: Uint8Array | undefined): void {
-    const reason = value === undefined ? undefined : explainOpaqueValue(value);
-    if (reason !== undefined && this.#matches(key) !== undefined) {
+  #countIfUnreadable({ key, value }: KeyValue): void {
+    const reason = explainOpaqueValue(value);
+    if (reason !== undefined && this.#matches(fromBytes(key)) !== undefined) {
       this.#unreadable.add(reason);
     }
   }

@@ -3,7 +3,8 @@
 import { prefixEnd } from '../../base/bytes/byte-string.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { clipSpans, joinGrants } from '../../etcd/client/granted-keys.js';
-import type { ListingPorts, RangeFunction } from '../tree/listing.js';
+import type { RangeFunction } from '../../etcd/ranges/range-ports.js';
+import type { ListingPorts } from '../tree/listing.js';
 import { joinResponses, splitRequest } from '../tree/readable-parts.js';
 import { measureExtent, type SearchExtent, type SearchOptions } from './key-search.js';
 

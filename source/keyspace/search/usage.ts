@@ -1,7 +1,7 @@
 /** The steps of `du`: count keys, then sample or read their values. */
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import { KeyScan } from './key-scan.js';
+import { KeyScan } from '../../etcd/ranges/key-scan.js';
 import type { UsageEstimate } from './usage-estimate.js';
 import { GroupFinder, type UsageGroup, type UsageSurvey } from './usage-groups.js';
 import { UsageSampler } from './usage-sample.js';
@@ -124,8 +124,7 @@ export async function readUsage(
   const read = new Map<UsageGroup, { keys: number; bytes: number }>();
   let [keysBefore, bytesBefore] = [0, 0];
   for (const each of [prefix, ...otherPrefixes]) {
-    const known = otherPrefixes.length === 0 ? total : undefined;
-    const scan = new KeyScan({ prefix: each, total: known, revision, isPast, withValues: true }, ports);
+    const scan = new KeyScan({ prefix: each, revision, isPast, withValues: true }, ports);
     while (!scan.done) {
       for (const { key, value } of await scan.next(ports.signal)) {
         const group = finder.find(key);

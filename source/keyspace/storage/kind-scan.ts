@@ -1,5 +1,5 @@
 import { type ByteString, prefixEnd } from '../../base/bytes/byte-string.js';
-import { KeyScan, type ScannedKey, type ScanStart } from '../search/key-scan.js';
+import { KeyScan, type ScannedKey, type ScanStart } from '../../etcd/ranges/key-scan.js';
 import type { ListingPorts } from '../tree/listing.js';
 import { listGaps, type Span } from '../tree/partition.js';
 
@@ -28,7 +28,7 @@ export class KindScan {
     this.#scans = this.#hasKnown
       ? listGaps(start.prefix, spans)
           .filter(({ from, to }) => from < to)
-          .map((gap) => new KeyScan({ ...start, ...gap, total: undefined }, ports))
+          .map((gap) => new KeyScan({ ...start, ...gap }, ports))
       : [new KeyScan(start, ports)];
   }
 

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { EtcdError } from '../../etcd/client/errors.js';
-import { UnreadableRangeError } from '../tree/listing.js';
+import { UnreadableRangeError } from '../../etcd/ranges/range-ports.js';
 import { KindScan, type KnownValue, type ReadSpan } from './kind-scan.js';
 import { isPlain, isReadWhole, type KindStorage, type StorageSurvey } from './kind-storage.js';
 import { KindTally } from './kind-tally.js';
@@ -93,16 +93,14 @@ class Surveyor {
     known: readonly ReadSpan[],
   ) {
     const { root, pastRevision } = ports;
-    // A stream for each kind would hold the server's memory while the other kinds are read.
-    const { stream: _, ...paged } = ports;
-    const start = { revision, isPast: pastRevision !== undefined, withValues: true };
+    const start = { revision, isPast: pastRevision !== undefined, withValues: true, isOnDemand: true };
     this.#budget = budget;
     this.#ports = ports;
     this.#endMs = ports.nowMs() + budget.ms;
     this.#total = kinds.reduce((sum, { count }) => sum + count, 0);
     this.#readings = kinds.map((kind) => ({
       kind,
-      scan: new KindScan({ ...start, prefix: root + kind.directory, total: kind.count }, known, paged),
+      scan: new KindScan({ ...start, prefix: root + kind.directory }, known, ports),
       tally: new KindTally(ports, root + kind.directory, Math.min(kind.count, budget.values)),
       spent: 0,
       isCut: false,

@@ -4,35 +4,25 @@ import { type ByteString, rangeEnd, rangeStart } from '../../base/bytes/byte-str
 import { EtcdError, type Grant } from '../../etcd/client/errors.js';
 import { joinGrants } from '../../etcd/client/granted-keys.js';
 import { isRevisionGone } from '../../etcd/client/read-failure.js';
+import {
+  describeUnsentKeys,
+  queryVisits,
+  type RangePorts,
+  UnreadableRangeError,
+} from '../../etcd/ranges/range-ports.js';
 import type { Budget } from './budget.js';
 import { type Discovery, toFoundKey } from './discovery.js';
 import type { Layout } from './layout.js';
 import { type ListingCost, noCost } from './listing-cost.js';
 import { ListingPlan, type RangeQuery, type RangeSpec, type Region } from './listing-plan.js';
-import type { RangeBatch, ReadOptions } from './range-batch.js';
 import { joinResponses, splitRequest } from './readable-parts.js';
 
-export type RangeFunction = (request: Partial<RangeRequest>, options: ReadOptions) => Promise<RangeResponse>;
-
-/** Reads a range in chunks. Rejects with the kind `unimplemented` when the server does not support it. */
-export type RangeStreamFunction = (
-  request: Partial<RangeRequest>,
-  options: ReadOptions,
-) => AsyncIterable<RangeResponse>;
-
-export interface ListingPorts {
-  readonly range: RangeFunction;
-  /** Reads large ranges faster, where the server supports it. */
-  readonly stream?: RangeStreamFunction | undefined;
-  /** Reads several ranges in one request. Without it, each range is a request. */
-  readonly batch?: RangeBatch | undefined;
+export interface ListingPorts extends RangePorts {
   readonly budget: Budget;
   /** Reads how many bytes of the database are in use. Without it, estimates have no upper bound. */
   readonly readDatabaseBytes?: (signal: AbortSignal | undefined) => Promise<number>;
   /** Yields to the event loop during long work, so that key presses are handled. */
   readonly pause?: () => Promise<void>;
-  /** A clock in milliseconds, to measure the time of a listing. */
-  nowMs(): number;
 }
 
 export interface ListingStart extends Region {
@@ -46,11 +36,6 @@ export interface ListingStart extends Region {
   readonly skipsDenied?: boolean;
 }
 
-/** The server counts keys that it does not send. Without this error a listing would request them forever. */
-export class UnreadableRangeError extends ExpectedError {
-  override readonly name = 'UnreadableRangeError';
-}
-
 /** The maximum number of concurrent requests. A member serves about as many in parallel as it has cores. */
 const inFlightMax = 3;
 /**
@@ -61,8 +46,6 @@ const visitsInOne = 100_000;
 export const keysInOne = 1_024;
 /** The minimum number of visits that justifies a separate request. */
 const visitsWorthOne = 8_000;
-/** Cost of a query in addition to the keys that the server visits, in visits. */
-export const queryVisits = 20;
 
 type Outcome =
   | { readonly kind: 'responded'; readonly responses: readonly RangeResponse[] }
@@ -276,9 +259,7 @@ export class DirectoryListing {
     this.#cost = { ...this.#cost, keysVisited: keysVisited + count, keysRead: keysRead + kvs.length };
     if (kvs.length === 0 && count > 0 && query.range.limit > 0) {
       this.#plan.withdrawQuery(query);
-      throw new UnreadableRangeError(
-        `The server counts ${count} keys here, but sends none; check that the endpoint is an etcd.`,
-      );
+      throw new UnreadableRangeError(describeUnsentKeys(count));
     }
     this.#plan.applyResult(query, { keys: kvs.map(toFoundKey), count });
   }

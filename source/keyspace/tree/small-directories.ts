@@ -1,12 +1,13 @@
 /** Lists many small directories with one request, where a listing of each would take at least one request. */
 
 import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import type { RangeBatch } from '../../etcd/ranges/range-batch.js';
+import { queryVisits } from '../../etcd/ranges/range-ports.js';
 import { childOf } from './child.js';
 import { type Discovery, type FoundKey, toFoundKey } from './discovery.js';
 import { pageMax } from './estimates.js';
-import { keysInOne, type ListingPorts, queryVisits } from './listing.js';
+import { keysInOne, type ListingPorts } from './listing.js';
 import type { ListingCost } from './listing-cost.js';
-import type { RangeBatch } from './range-batch.js';
 
 interface Directory {
   readonly path: ByteString;

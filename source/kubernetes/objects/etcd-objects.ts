@@ -11,6 +11,8 @@ import {
 import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
 import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import { startAt } from '../../etcd/client/watch-start.js';
+import { KeyScan } from '../../etcd/ranges/key-scan.js';
+import { RangeBatch } from '../../etcd/ranges/range-batch.js';
 import { findRecord, readRecordPages, recordDirectories } from './helm-records.js';
 import type { ObjectKind } from './kind.js';
 import type {
@@ -24,7 +26,6 @@ import type {
 } from './object-source.js';
 import { findRangeSteps } from './range-steps.js';
 import { isOfHelm } from './tables/helm.js';
-import { ValuePages } from './value-pages.js';
 
 /** The keys of a range: one key, or everything with a prefix. */
 export function keysOf(
@@ -41,6 +42,8 @@ export function keysOf(
 }
 
 const toKey = (text: string): ByteString => fromBytes(Buffer.from(text));
+
+const firstScreenRows = 100;
 
 type ObjectsClient = Pick<EtcdClient, 'kv' | 'watch' | 'onDiscontinuity'>;
 
@@ -62,36 +65,37 @@ export class EtcdObjects implements ObjectSource {
       yield* readRecordPages(this.#client.kv, this.root, range, { ...options, revision });
       return;
     }
-    const { after, limit = Number.POSITIVE_INFINITY, signal } = options;
+    const { after, limit, signal } = options;
     const { from, to } = keysOf(this.root, range);
     const { kv, decrypt } = findRangeSteps(this.#client.kv);
-    const pages = new ValuePages(kv, {
-      from: after === undefined ? from : keyAfter(after),
-      to,
-      revision: options.revision ?? this.revision ?? 0,
-      limit,
-    });
+    const start = after === undefined ? from : keyAfter(after);
+    const scan = new KeyScan(
+      {
+        prefix: '',
+        from: start,
+        to,
+        isOneKey: to === keyAfter(start),
+        revision: options.revision ?? this.revision,
+        isPast: true,
+        withValues: true,
+        limit,
+        firstKeys: firstScreenRows,
+      },
+      { range: (...call) => kv.range(...call), batch: new RangeBatch(kv), nowMs: () => performance.now() },
+    );
     const ending = new AbortController();
     const signals = AbortSignal.any([ending.signal, ...(signal === undefined ? [] : [signal])]);
     try {
-      for (let next = pages.read(signals); ;) {
-        const { kvs, revision, total } = await next;
-        const isLast = pages.isDone;
-        if (!isLast) {
-          // The next page arrives while the reader works on this page.
-          next = pages.read(signals);
-          next.catch(() => undefined);
-        }
+      do {
+        const kvs = await scan.nextPage(signals);
+        const [revision, total] = [scan.revision ?? 0, scan.first?.count ?? 0];
         let left = kvs.length;
         for await (const part of decrypt(kvs, signals)) {
           left -= part.length;
           const objects = part.map((each) => this.#toObject(range, each));
           yield { objects, revision, total, hasNextPart: left > 0 };
         }
-        if (isLast) {
-          return;
-        }
-      }
+      } while (!scan.done);
     } finally {
       ending.abort();
     }

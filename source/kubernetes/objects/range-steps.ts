@@ -6,7 +6,7 @@ type Page = readonly KeyValue[];
 /** The two steps of a decrypting client's `range`, for a reader that requests its next page between them. */
 export interface RangeSteps {
   /** Delivers the stored bytes. */
-  readonly kv: Pick<KvApi, 'range'>;
+  readonly kv: Pick<KvApi, 'range' | 'txn'>;
   /** Delivers a page in one part or more. */
   decrypt(kvs: Page, signal: AbortSignal): AsyncIterable<Page> | Iterable<Page>;
 }

@@ -2,7 +2,7 @@ import * as etcd from '../../../proto/generated/etcdserverpb.js';
 import * as mvccpb from '../../../proto/generated/mvccpb.js';
 import { fromBytes, toBytes } from '../../../source/base/bytes/byte-string.js';
 import { EtcdError } from '../../../source/etcd/client/errors.js';
-import type { RangeFunction } from '../../../source/keyspace/tree/listing.js';
+import type { RangeFunction } from '../../../source/etcd/ranges/range-ports.js';
 
 type Snapshot = ReadonlyMap<string, mvccpb.KeyValue>;
 

@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import * as etcd from '../../../proto/generated/etcdserverpb.js';
 import * as mvccpb from '../../../proto/generated/mvccpb.js';
 import { fromBytes, toBytes } from '../../../source/base/bytes/byte-string.js';
+import { RangeBatch } from '../../../source/etcd/ranges/range-batch.js';
+import type { RangeFunction } from '../../../source/etcd/ranges/range-ports.js';
 import { Budget } from '../../../source/keyspace/tree/budget.js';
-import type { ListingPorts, RangeFunction } from '../../../source/keyspace/tree/listing.js';
-import { RangeBatch } from '../../../source/keyspace/tree/range-batch.js';
+import type { ListingPorts } from '../../../source/keyspace/tree/listing.js';
 
 /** The index of the first key that is not smaller. */
-function lowerBound(keys: readonly string[], key: string): number {
+export function lowerBound(keys: readonly string[], key: string): number {
   let low = 0;
   let high = keys.length;
   while (low < high) {

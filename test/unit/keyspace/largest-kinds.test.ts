@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { RangeBatch } from '../../../source/etcd/ranges/range-batch.js';
 import { describeLargestKinds } from '../../../source/keyspace/largest-kinds.js';
 import { Budget, defaultRates } from '../../../source/keyspace/tree/budget.js';
-import { RangeBatch } from '../../../source/keyspace/tree/range-batch.js';
 import { demoCluster } from '../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../support/inspector/fake-client.js';
 

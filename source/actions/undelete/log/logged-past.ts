@@ -12,11 +12,11 @@ import {
 import { capitalize } from '../../../base/text/sentence.js';
 import type { Fetching } from '../../../etcd/backup-store/backup-fetcher.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
+import { RangeBatch, type RangeCalls } from '../../../etcd/ranges/range-batch.js';
 import type { OpenHistory } from '../../../keyspace/history/log/open-history.js';
 import { describeProgress, NoLogError, type Past } from '../../../keyspace/history/log/past.js';
 import { createPastClient } from '../../../keyspace/history/log/past-client.js';
 import type { KeyRanges } from '../../../keyspace/history/replay-revisions.js';
-import { RangeBatch, type RangeCalls } from '../../../keyspace/tree/range-batch.js';
 import type { OpenKeyring } from '../../../kubernetes/encryption/keyring.js';
 import type { FoundKeys } from '../find-lost.js';
 import { createUndeletePorts, type LoggedDeletions, type UndeletePorts } from '../ports.js';

@@ -2,11 +2,13 @@
 
 import { resolve } from 'node:path';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
-import { formatFileEnd, formatFileKey, formatFileStart } from '../../../actions/keys/key-file.js';
+import { KeyValue } from '../../../../proto/generated/mvccpb.js';
+import { formatFileEnd, formatFileKeys, formatFileStart } from '../../../actions/keys/key-file.js';
 import { describeExpiring } from '../../../actions/undelete/describe-sources.js';
 import type { StoredKey } from '../../../actions/undelete/past-keys.js';
 import type { FoundDeletion } from '../../../actions/undelete/search-result.js';
 import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { toBytes } from '../../../base/bytes/byte-string.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { writeCallerFile } from '../../../etcd/files/caller-file.js';
@@ -32,7 +34,9 @@ export async function saveKeys(
     return write(io.stderr, 'no file was written: no deleted key was found\n');
   }
   const file = String(flags.get('save'));
-  const entries = keys.map((stored, index) => formatFileKey({ ...stored, version: 0 }, index));
+  const entries = keys.map((stored, index) =>
+    formatFileKeys([KeyValue.create({ ...stored, key: toBytes(stored.key) })], index === 0),
+  );
   const pieces = [formatFileStart(findLastRevision(found)), ...entries, formatFileEnd(keys.length)];
   await writeCallerFile(resolve(file), 'new', pieces, commandFlags.sudo);
   const command = commandText(onExamined('import', file), commandFlags);

@@ -32,7 +32,7 @@ export interface List<Item> {
   readonly head?: JsonFields;
   readonly json: (item: Item) => Json;
   /** With `exact`, a pipe or a file gets the bytes without escapes. */
-  readonly text: ((item: Item) => string) | { readonly exact: (item: Item) => readonly Uint8Array[] };
+  readonly text: ((item: Item) => string) | { readonly exact: (items: readonly Item[]) => Uint8Array };
   readonly table?: {
     readonly columns: readonly Column[];
     readonly row: (item: Item) => Row;
@@ -100,7 +100,7 @@ class SimplePrinter implements Printer {
     return {
       add: (items) =>
         'exact' in text
-          ? writeExact(stdout, Buffer.concat(items.flatMap((item) => text.exact(item))))
+          ? writeExact(stdout, text.exact(items))
           : write(stdout, items.map((item) => text(item)).join('')),
       end: (end) => write(stdout, end.text ?? ''),
     };

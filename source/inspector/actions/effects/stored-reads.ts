@@ -1,5 +1,5 @@
+import { RangeBatch } from '../../../etcd/ranges/range-batch.js';
 import type { ListingPorts } from '../../../keyspace/tree/listing.js';
-import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import type { Services } from '../../effects/services.js';
 import { getListingPorts } from '../../keys/effects/run.js';
 

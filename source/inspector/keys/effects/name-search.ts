@@ -2,8 +2,8 @@
 
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
+import { KeyScan } from '../../../etcd/ranges/key-scan.js';
 import { BestMatches } from '../../../keyspace/search/best-matches.js';
-import { KeyScan } from '../../../keyspace/search/key-scan.js';
 import { cheapKeysMax, isCheapSearch } from '../../../keyspace/search/key-search.js';
 import { keyMatcher } from '../../../keyspace/search/matcher.js';
 import { limitPorts, measureReadableExtent } from '../../../keyspace/search/readable-extent.js';
@@ -118,7 +118,6 @@ export class NameSearch {
     }
     const start = {
       prefix: '',
-      total: extent.keys,
       revision: extent.revision,
       isPast: revision !== undefined,
     };

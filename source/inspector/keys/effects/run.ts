@@ -2,12 +2,12 @@ import { type ByteString, fromBytes, prefixEnd, rangeEnd, toBytes } from '../../
 import { explainError } from '../../../base/errors/explain-error.js';
 import type { KvApi } from '../../../etcd/client/api.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
+import { RangeBatch } from '../../../etcd/ranges/range-batch.js';
 import { readDatabaseBytes } from '../../../keyspace/search/database-bytes.js';
 import { Budget, ratesFor } from '../../../keyspace/tree/budget.js';
 import { countKeys } from '../../../keyspace/tree/count.js';
 import { toFoundKey } from '../../../keyspace/tree/discovery.js';
 import type { ListingPorts } from '../../../keyspace/tree/listing.js';
-import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { defaultSeparator } from '../../../keyspace/tree/separator.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { BudgetMeter } from '../../effects/budget-meter.js';

@@ -2,8 +2,8 @@ import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { KeyScan } from '../../../etcd/ranges/key-scan.js';
 import { describeReadingCost } from '../../../keyspace/search/describe-usage.js';
-import { KeyScan } from '../../../keyspace/search/key-scan.js';
 import type { SearchExtent } from '../../../keyspace/search/key-search.js';
 import { limitPorts, measureReadableExtent } from '../../../keyspace/search/readable-extent.js';
 import { directoriesAbove } from '../../../keyspace/tree/child.js';
@@ -54,7 +54,7 @@ async function scanSizes(
   report: (stage: SizingStage) => void,
 ): Promise<KeySizes> {
   const { keys: total, revision } = extent;
-  const start = { prefix, total, revision, isPast: moment !== undefined, withValues: true };
+  const start = { prefix, revision, isPast: moment !== undefined, withValues: true };
   const scan = new KeyScan(start, limitPorts(ports, extent));
   const bytes = new Map<ByteString, number>();
   let reportedMs = ports.nowMs();

@@ -5,7 +5,7 @@ import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-st
 import { explainError } from '../../../base/errors/explain-error.js';
 import type { WatchMessage } from '../../../etcd/client/api.js';
 import { isCompacted, isDenied } from '../../../etcd/client/read-failure.js';
-import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
+import { RangeBatch } from '../../../etcd/ranges/range-batch.js';
 import { isLarge } from '../../../keyspace/values/document.js';
 import { summariseValue, type ValueSummary } from '../../../keyspace/values/summary.js';
 import type { ChangeWords } from '../../../keyspace/watch/log-entry.js';

@@ -5,6 +5,7 @@ import { type ByteString, endOfKeys, rangeEnd, rangeStart } from '../../../base/
 import { sumOf } from '../../../base/collections.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { RangeBatch } from '../../../etcd/ranges/range-batch.js';
 import {
   listRows,
   sampleUsage,
@@ -14,7 +15,6 @@ import {
 } from '../../../keyspace/search/usage.js';
 import type { UsageSurvey } from '../../../keyspace/search/usage-groups.js';
 import { Budget, unaskedKeysMax } from '../../../keyspace/tree/budget.js';
-import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { getBackgroundReads } from '../../effects/background-reads.js';
 import type { Services } from '../../effects/services.js';
 import type { Filler, Usage } from '../state.js';

@@ -2,10 +2,10 @@ import { type Event, Event_EventType } from '../../../../proto/generated/mvccpb.
 import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
 import { sumOf } from '../../../base/collections.js';
 import { minuteMs } from '../../../base/text/quantities.js';
+import { RangeBatch } from '../../../etcd/ranges/range-batch.js';
 import { isReadWhole, type KindStorage } from '../../../keyspace/storage/kind-storage.js';
 import { type SurveyBudget, smallRegistryMax } from '../../../keyspace/storage/survey.js';
 import { Budget, ratesFor } from '../../../keyspace/tree/budget.js';
-import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { createKeyring } from '../../../kubernetes/encryption/create-keyring.js';
 import type { StorageEvidence } from '../../../triage/evidence/kubernetes/evidence.js';
 import {

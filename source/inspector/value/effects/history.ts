@@ -1,11 +1,11 @@
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
+import { RangeBatch } from '../../../etcd/ranges/range-batch.js';
 import { ChangeTimes } from '../../../keyspace/history/change-times.js';
 import { type HistoryStep, KeyHistory } from '../../../keyspace/history/key-history.js';
 import { revisionOf } from '../../../keyspace/history/step-revision.js';
 import { BypassCheck } from '../../../keyspace/history/timeline/bypass-check.js';
 import { Budget, type BudgetRates } from '../../../keyspace/tree/budget.js';
-import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { changesSpec, describeRevision, type StepPair } from '../../../keyspace/values/describe-revision.js';
 import { isLarge } from '../../../keyspace/values/document.js';
 import { compareMasked } from '../../../keyspace/watch/describe-change.js';

@@ -4,7 +4,7 @@ import type { RangeRequest } from '../../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { prefixEnd, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
-import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
+import { RangeBatch } from '../../../etcd/ranges/range-batch.js';
 import { groupOf } from '../../../kubernetes/codec/kind-path.js';
 import {
   definitionsDirectory,

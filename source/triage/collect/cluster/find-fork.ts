@@ -8,7 +8,7 @@ import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { keyText } from '../../../base/text/safe-text.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 import { isRevisionGone } from '../../../etcd/client/read-failure.js';
-import { KeyScan } from '../../../keyspace/search/key-scan.js';
+import { KeyScan } from '../../../etcd/ranges/key-scan.js';
 import type { FoundKey } from '../../../keyspace/tree/discovery.js';
 import type { ListingPorts } from '../../../keyspace/tree/listing.js';
 import type { Fork, KeySummary, SideWrites } from '../../evidence/split-brain/evidence.js';

@@ -1,9 +1,9 @@
 import { EtcdError } from '../../../etcd/client/errors.js';
+import { UnreadableRangeError } from '../../../etcd/ranges/range-ports.js';
 import type { ReadSpan } from '../../../keyspace/storage/kind-scan.js';
 import type { KindStorage } from '../../../keyspace/storage/kind-storage.js';
 import { countKinds, type RegistryPorts } from '../../../keyspace/storage/read-types.js';
 import { type SurveyBudget, surveyStorage } from '../../../keyspace/storage/survey.js';
-import { UnreadableRangeError } from '../../../keyspace/tree/listing.js';
 import type { Keyring } from '../../../kubernetes/encryption/keyring.js';
 import type { StorageEvidence } from '../../evidence/kubernetes/evidence.js';
 

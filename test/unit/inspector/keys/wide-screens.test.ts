@@ -79,7 +79,7 @@ describe('a search on the server', () => {
       await command(screen, 'search cart-09');
       await waits(screen);
       assertGolden(screen, `search-cost-${size}`);
-      answerOnly(client, 4);
+      answerOnly(client, 1);
       await screen.press('return');
       await waits(screen);
       assertGolden(screen, `search-running-${size}`);

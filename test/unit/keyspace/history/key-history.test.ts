@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import type { RangeFunction } from '../../../../source/etcd/ranges/range-ports.js';
 import {
   type HistoryEnd,
   type HistoryStep,
   KeyHistory,
 } from '../../../../source/keyspace/history/key-history.js';
-import type { RangeFunction } from '../../../../source/keyspace/tree/listing.js';
 import { FakeHistory } from '../../../support/etcd/fake-history.js';
 import { batchPortsOf, portsOf, randomFrom } from '../../../support/etcd/fake-range.js';
 import { scaleRounds } from '../../../support/rounds.js';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RangeResponse } from '../../../../proto/generated/etcdserverpb.js';
+import type { RangeFunction } from '../../../../source/etcd/ranges/range-ports.js';
 import {
   KeySearch,
   measureExtent,
   type SearchOptions,
 } from '../../../../source/keyspace/search/key-search.js';
-import type { RangeFunction } from '../../../../source/keyspace/tree/listing.js';
 import { FakeRange, portsOf } from '../../../support/etcd/fake-range.js';
 
 const options: SearchOptions = {

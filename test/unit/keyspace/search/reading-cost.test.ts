@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { RangeFunction } from '../../../../source/etcd/ranges/range-ports.js';
 import { describeReadingCost } from '../../../../source/keyspace/search/describe-usage.js';
 import { measureExtent } from '../../../../source/keyspace/search/key-search.js';
-import type { RangeFunction } from '../../../../source/keyspace/tree/listing.js';
 import { FakeRange, portsOf } from '../../../support/etcd/fake-range.js';
 
 const listKeys = (prefix: string, length: number) =>

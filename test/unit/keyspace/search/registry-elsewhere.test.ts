@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
+import { RangeBatch } from '../../../../source/etcd/ranges/range-batch.js';
 import { findRegistries } from '../../../../source/inspector/keys/effects/listing.js';
 import { findMoment } from '../../../../source/keyspace/history/find-moment.js';
 import { listRows, readUsage, surveyUsage, type UsageRow } from '../../../../source/keyspace/search/usage.js';
 import { Budget, defaultRates } from '../../../../source/keyspace/tree/budget.js';
 import type { ListingPorts } from '../../../../source/keyspace/tree/listing.js';
-import { RangeBatch } from '../../../../source/keyspace/tree/range-batch.js';
 import { connect } from '../../../support/etcd/connect.js';
 import { etcdVersions, haveEtcd } from '../../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../../support/etcd/start-etcd.js';

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import type { RangeRequest, TxnRequest } from '../../../../proto/generated/etcdserverpb.js';
 import { fromBytes, rangeEnd, rangeStart } from '../../../../source/base/bytes/byte-string.js';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
-import { RangeBatch } from '../../../../source/keyspace/tree/range-batch.js';
+import { RangeBatch } from '../../../../source/etcd/ranges/range-batch.js';
 import { FakeRange, txnOf } from '../../../support/etcd/fake-range.js';
 
 const keys = Array.from({ length: 60 }, (_, index) => `k${String(index).padStart(2, '0')}`);

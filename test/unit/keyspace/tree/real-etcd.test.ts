@@ -8,14 +8,11 @@ import {
 } from '../../../../proto/generated/etcdserverpb.js';
 import { fromBytes, toBytes } from '../../../../source/base/bytes/byte-string.js';
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
+import { RangeBatch } from '../../../../source/etcd/ranges/range-batch.js';
+import type { RangeFunction } from '../../../../source/etcd/ranges/range-ports.js';
 import { childOf } from '../../../../source/keyspace/tree/child.js';
 import { countKeys } from '../../../../source/keyspace/tree/count.js';
-import {
-  DirectoryListing,
-  type ListingStart,
-  type RangeFunction,
-} from '../../../../source/keyspace/tree/listing.js';
-import { RangeBatch } from '../../../../source/keyspace/tree/range-batch.js';
+import { DirectoryListing, type ListingStart } from '../../../../source/keyspace/tree/listing.js';
 import { connect } from '../../../support/etcd/connect.js';
 import { etcdVersions, haveEtcd } from '../../../support/etcd/etcd-binaries.js';
 import { portsOf } from '../../../support/etcd/fake-range.js';

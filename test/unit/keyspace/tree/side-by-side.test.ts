@@ -2,13 +2,10 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { RangeResponse } from '../../../../proto/generated/etcdserverpb.js';
 import { fromBytes } from '../../../../source/base/bytes/byte-string.js';
+import type { RangeFunction } from '../../../../source/etcd/ranges/range-ports.js';
 import { childOf } from '../../../../source/keyspace/tree/child.js';
 import type { Discovery } from '../../../../source/keyspace/tree/discovery.js';
-import {
-  DirectoryListing,
-  type ListingStart,
-  type RangeFunction,
-} from '../../../../source/keyspace/tree/listing.js';
+import { DirectoryListing, type ListingStart } from '../../../../source/keyspace/tree/listing.js';
 import { registryLayout } from '../../../../source/kubernetes/codec/registry-children.js';
 import { batchPortsOf, FakeRange, portsOf, randomFrom } from '../../../support/etcd/fake-range.js';
 import { testSeed } from '../../../support/seeded-random.js';

@@ -6,7 +6,7 @@ import {
   type TxnRequest,
   type TxnResponse,
 } from '../../../proto/generated/etcdserverpb.js';
-import { isInvalidRequest, isNoSpace, isUnimplemented } from '../../etcd/client/read-failure.js';
+import { isInvalidRequest, isNoSpace, isUnimplemented } from '../client/read-failure.js';
 
 export interface ReadOptions {
   readonly signal?: AbortSignal | undefined;
