@@ -19,8 +19,11 @@ export interface Disk {
 
 export interface DiskFile {
   size(): Promise<number>;
-  /** Returns fewer than `length` bytes only at the end of the file. */
-  read(offset: number, length: number): Promise<Uint8Array>;
+  /**
+   * Returns fewer than `length` bytes only at the end of the file.
+   * @param into a buffer of at least `length` bytes that may be used for the result
+   */
+  read(offset: number, length: number, into?: Uint8Array): Promise<Uint8Array>;
   write(offset: number, bytes: Uint8Array): Promise<void>;
   /** Resolves when all earlier writes are on the medium (fdatasync). */
   sync(): Promise<void>;

@@ -34,13 +34,17 @@ async function verifyEach(path: string): Promise<number> {
   const writer = await open(path, 'r+');
   const verified = invocation();
   try {
-    await verifySnapshot(snapshot, verified);
+    await verifySnapshot(snapshot, verified, surveySnapshot);
     for (const [at, byte] of sound.entries()) {
       writeSync(writer.fd, Uint8Array.of(byte ^ (1 << (at % 8))), 0, 1, at);
-      await assert.rejects(verifySnapshot(snapshot, verified), /does not match the SHA-256/u, `byte ${at}`);
+      await assert.rejects(
+        verifySnapshot(snapshot, verified, surveySnapshot),
+        /does not match the SHA-256/u,
+        `byte ${at}`,
+      );
       writeSync(writer.fd, Uint8Array.of(byte), 0, 1, at);
     }
-    await verifySnapshot(snapshot, verified);
+    await verifySnapshot(snapshot, verified, surveySnapshot);
     return sound.length;
   } finally {
     await writer.close();

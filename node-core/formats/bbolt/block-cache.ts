@@ -4,7 +4,7 @@ import type { FilePart } from './reading.js';
  * A multiple of every page size. Pages that are read one after the other are often close together in the
  * file.
  */
-const blockBytes = 64 << 10;
+export const blockBytes = 64 << 10;
 
 /** A scan reads each page once. Blocks that it kept longer would reach the old generation, and cost full collections. */
 export type Access = 'random' | 'scan';
@@ -41,7 +41,7 @@ export class BlockCache<Block> {
   }
 }
 
-const startOfBlock = (offset: number): number => offset - (offset % blockBytes);
+export const startOfBlock = (offset: number): number => offset - (offset % blockBytes);
 
 /** Returns a page from its block. No page crosses the border of a block. */
 export function pageWithin(block: Uint8Array, { offset, length }: FilePart): Uint8Array {

@@ -8,11 +8,11 @@ import type { FilePart, PageReading } from './reading.js';
 /** Reads the pages of a file, according to its newest valid meta page. */
 export class PageSource {
   readonly meta: Meta;
-  readonly #source: ReadAt;
+  readonly source: ReadAt;
   readonly #blocks: BlockCache<Promise<Uint8Array>>;
 
   private constructor(source: ReadAt, meta: Meta, access?: Access) {
-    this.#source = source;
+    this.source = source;
     this.#blocks = new BlockCache((offset, length) => source.read(offset, length), access);
     this.meta = meta;
   }
@@ -32,7 +32,7 @@ export class PageSource {
 
   run<T>(reading: PageReading<T>): Promise<T> {
     return finish(reading, (part) =>
-      part.isPage ? this.#readPage(part) : this.#source.read(part.offset, part.length),
+      part.isPage ? this.#readPage(part) : this.source.read(part.offset, part.length),
     );
   }
 

@@ -124,7 +124,7 @@ export class Page {
 
   /** Returns the index of the first element whose key is `key` or greater, or `count` if there is none. */
   lowerBound(key: Uint8Array): number {
-    return findFirst(this.count, (index) => this.#compareWith(index, key) < 0);
+    return findFirst(this.count, (index) => this.compareWith(index, key) < 0);
   }
 
   /**
@@ -133,7 +133,7 @@ export class Page {
    */
   childIndexFor(key: Uint8Array): number {
     const index = this.lowerBound(key);
-    const isExact = index < this.count && this.#compareWith(index, key) === 0;
+    const isExact = index < this.count && this.compareWith(index, key) === 0;
     return isExact ? index : Math.max(0, index - 1);
   }
 
@@ -142,6 +142,12 @@ export class Page {
     const key = this.#locateKey(index);
     const otherKey = other.#locateKey(otherIndex);
     return compareBytes(this.#bytes, key.start, key.end, other.#bytes, otherKey.start, otherKey.end);
+  }
+
+  /** Like `compareKey`, for a key that is in no page. */
+  compareWith(index: number, key: Uint8Array): number {
+    const { start, end } = this.#locateKey(index);
+    return compareBytes(this.#bytes, start, end, key, 0, key.length);
   }
 
   /** @throws CorruptDatabaseError if a key is not greater than the previous one */
@@ -177,11 +183,6 @@ export class Page {
       throw this.#damage(`element ${index} has an empty key`);
     }
     return { start, end };
-  }
-
-  #compareWith(index: number, key: Uint8Array): number {
-    const { start, end } = this.#locateKey(index);
-    return compareBytes(this.#bytes, start, end, key, 0, key.length);
   }
 
   #findDamage(index: number): CorruptDatabaseError {

@@ -11,7 +11,7 @@ export interface ReadAt {
 }
 
 export async function readFromFile(file: DiskFile): Promise<ReadAt> {
-  return { size: await file.size(), read: (offset, length) => file.read(offset, length) };
+  return { size: await file.size(), read: (offset, length, into) => file.read(offset, length, into) };
 }
 
 export function readFromMemory(bytes: Uint8Array): ReadAt {

@@ -1,6 +1,7 @@
 import type { Access } from './block-cache.js';
 import type { DatabaseEntry } from './entry.js';
-import type { Page } from './page.js';
+import { scanInKeyOrder } from './key-order.js';
+import type { Page, VisitEntry } from './page.js';
 import { PageSource } from './page-source.js';
 import type { ReadAt } from './read-at.js';
 import {
@@ -10,6 +11,7 @@ import {
   LeafCursor,
   type LeafPosition,
   readLastLeaves,
+  readRoot,
 } from './tree.js';
 
 /**
@@ -97,6 +99,15 @@ export class Bucket {
     for await (const { page, from } of this.#leaves(start)) {
       yield listEntries(page, from);
     }
+  }
+
+  /**
+   * Visits all entries in order. For a whole bucket, this is several times faster than `entries`.
+   * @param onLeaf gets the number of entries after each page, and may throw to stop the scan
+   */
+  async visitEntries(visit: VisitEntry, onLeaf: (entries: number) => void): Promise<void> {
+    const { source, meta } = this.#pages;
+    await scanInKeyOrder({ source, meta, visit, onLeaf }, await this.#pages.run(readRoot(meta, this.#root)));
   }
 
   /**

@@ -173,11 +173,11 @@ export function* readLastLeaves(meta: Meta, root: BucketRoot, bytes: number): Pa
   return leaves;
 }
 
-function* readRoot(meta: Meta, root: BucketRoot): PageReading<Page> {
+export function* readRoot(meta: Meta, root: BucketRoot): PageReading<Page> {
   return typeof root === 'number' ? yield* readTreePage(meta, root) : root;
 }
 
-function* descend(meta: Meta, branch: Page, index: number, depth: number): PageReading<Page> {
+export function* descend(meta: Meta, branch: Page, index: number, depth: number): PageReading<Page> {
   if (branch.count === 0) {
     throw new CorruptDatabaseError(branch.id, 'it is a branch without children');
   }
@@ -187,16 +187,24 @@ function* descend(meta: Meta, branch: Page, index: number, depth: number): PageR
   return yield* readTreePage(meta, branch.child(index));
 }
 
-class OrderCheck {
+export class OrderCheck {
   #pagesLeft: number;
-  /** The last leaf that had keys. */
-  #last: Page | undefined;
+  /** A copy of the last key so far, because the buffer of its page may be used again. */
+  #lastKey: Uint8Array = new Uint8Array(0);
 
   constructor(pages: number) {
     this.#pagesLeft = pages;
   }
 
   checkLeaf(page: Page): void {
+    this.checkStart(page);
+    for (let index = 1; index < page.count; index += 1) {
+      page.requireGreater(index);
+    }
+  }
+
+  /** Checks that a leaf follows the previous leaf, but not the order within it. */
+  checkStart(page: Page): void {
     this.#pagesLeft -= 1;
     if (this.#pagesLeft < 0) {
       throw new CorruptDatabaseError(page.id, 'the tree has more leaves than the file has pages');
@@ -204,12 +212,9 @@ class OrderCheck {
     if (page.count === 0) {
       return;
     }
-    if (this.#last !== undefined && this.#last.compareKey(this.#last.count - 1, page, 0) >= 0) {
+    if (page.compareWith(0, this.#lastKey) <= 0) {
       throw new CorruptDatabaseError(page.id, 'key 0 is not greater than the previous one');
     }
-    for (let index = 1; index < page.count; index += 1) {
-      page.requireGreater(index);
-    }
-    this.#last = page;
+    this.#lastKey = new Uint8Array(page.key(page.count - 1));
   }
 }

@@ -12,7 +12,7 @@ export class LivingKeys {
    * Each slot has two words. The lowest bit of the second word is 1 if the key exists. An empty slot has two
    * zeros.
    */
-  #slots = new Uint32Array(2 * fewestSlots);
+  #slots = new Int32Array(2 * fewestSlots);
   #names = 0;
   #count = 0;
 
@@ -25,8 +25,8 @@ export class LivingKeys {
     if (2 * this.#names >= fullestShare * this.#slots.length) {
       this.#grow();
     }
-    let first = 0x811c_9dc5;
-    let second = 0x9747_b28c;
+    let first = 0x811c_9dc5 | 0;
+    let second = 0x9747_b28c | 0;
     for (let at = start; at < end; at += 1) {
       const byte = bytes[at] ?? 0;
       first = Math.imul(first ^ byte, 0x0100_0193);
@@ -34,7 +34,7 @@ export class LivingKeys {
       second ^= second >>> 15;
     }
     // The first word must not be 0, which marks an empty slot.
-    this.#set((mixBits(first) | 1) >>> 0, mixBits(second ^ first) & ~1, isAlive);
+    this.#set(mixBits(first) | 1, mixBits(second ^ first) & ~1, isAlive);
   }
 
   #set(first: number, second: number, isAlive: boolean): void {
@@ -50,7 +50,7 @@ export class LivingKeys {
 
   #grow(): void {
     const old = this.#slots;
-    const slots = new Uint32Array(2 * old.length);
+    const slots = new Int32Array(2 * old.length);
     for (let at = 0; at < old.length; at += 2) {
       const first = old[at] ?? 0;
       const second = old[at + 1] ?? 0;
@@ -65,9 +65,9 @@ export class LivingKeys {
 }
 
 /** Returns the slot of a name, or the empty slot for it. */
-function findSlot(slots: Uint32Array, first: number, second: number): number {
+function findSlot(slots: Int32Array, first: number, second: number): number {
   const mask = slots.length - 2;
-  let slot = (second >>> 0) & mask;
+  let slot = second & mask;
   while (slots[slot] !== 0 && (slots[slot] !== first || ((slots[slot + 1] ?? 0) & ~1) !== second)) {
     slot = (slot + 2) & mask;
   }

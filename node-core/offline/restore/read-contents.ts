@@ -1,5 +1,6 @@
 import type { DatabaseEntry } from '../../formats/bbolt/entry.js';
-import type { Bucket, Database } from '../../formats/bbolt/reader.js';
+import type { VisitEntry } from '../../formats/bbolt/page.js';
+import type { Database } from '../../formats/bbolt/reader.js';
 import { LivingKeys } from '../../formats/schema/living-keys.js';
 import { decodeCompactRevision, metaKeys } from '../../formats/schema/meta.js';
 import { decodeRevisionKey } from '../../formats/schema/revision-key.js';
@@ -36,26 +37,36 @@ export async function readContents(database: Database, options: ReadOptions): Pr
   const keys = new KeyCounter();
   const counts = new Map<string, number>();
   const meta: DatabaseEntry[] = [];
+  const visitors = new Map<string, VisitEntry>([
+    ['key', keys.add],
+    [
+      'meta',
+      (bytes, start, valueStart, end) =>
+        meta.push({
+          key: Uint8Array.from(bytes.subarray(start, valueStart)),
+          value: Uint8Array.from(bytes.subarray(valueStart, end)),
+        }),
+    ],
+  ]);
   let read = 0;
   let reportedAt = 0;
   for (const nameBytes of await database.bucketNames()) {
     const name = Buffer.from(nameBytes).toString('latin1');
     const bucket = await database.findBucket(nameBytes);
-    const isKnown = name === 'key' && options.knownKeys !== undefined;
-    for await (const batch of readBatches(bucket, isKnown)) {
+    if (name === 'key' && options.knownKeys !== undefined) {
+      const last = await bucket?.lastEntry();
+      keys.lastRevision = last === undefined ? 0 : decodeRevisionKey(last.key).main;
+      continue;
+    }
+    await bucket?.visitEntries(visitors.get(name) ?? (() => undefined), (entries) => {
       options.signal.throwIfAborted();
-      if (name === 'key') {
-        keys.add(batch);
-      } else if (name === 'meta') {
-        meta.push(...batch);
-      }
-      counts.set(name, (counts.get(name) ?? 0) + batch.length);
-      read += batch.length;
+      counts.set(name, (counts.get(name) ?? 0) + entries);
+      read += entries;
       if (read - reportedAt >= entriesPerProgress) {
         reportedAt = read;
         options.onProgress(read);
       }
-    }
+    });
   }
   return {
     lastRevision: keys.lastRevision,
@@ -66,13 +77,6 @@ export async function readContents(database: Database, options: ReadOptions): Pr
     meta,
   };
 }
-
-async function* readLastEntry(bucket: Bucket): AsyncGenerator<readonly DatabaseEntry[], void> {
-  yield (await bucket.lastEntries(1)).slice(0, 1);
-}
-
-const readBatches = (bucket: Bucket | undefined, isLastOnly: boolean) =>
-  bucket === undefined ? [] : isLastOnly ? readLastEntry(bucket) : bucket.entries();
 
 /**
  * Returns the revision of the last compaction. It may be newer than all stored changes, because a compaction
@@ -92,15 +96,13 @@ class KeyCounter {
     return this.#living.count;
   }
 
-  add(changes: readonly DatabaseEntry[]): void {
-    for (const { key, value } of changes) {
-      const { main, tombstone } = decodeRevisionKey(key);
-      const { keyStart, keyEnd } = decodeHead(value);
-      this.lastRevision = main;
-      // A restore with `bumpRevision` stores an empty change, which has no key.
-      if (keyEnd > keyStart) {
-        this.#living.change(value, keyStart, keyEnd, !tombstone);
-      }
+  readonly add: VisitEntry = (bytes, start, valueStart, end) => {
+    const { main, tombstone } = decodeRevisionKey(bytes, start, valueStart);
+    const { keyStart, keyEnd } = decodeHead(bytes, valueStart, end);
+    this.lastRevision = main;
+    // A restore with `bumpRevision` stores an empty change, which has no key.
+    if (keyEnd > keyStart) {
+      this.#living.change(bytes, keyStart, keyEnd, !tombstone);
     }
-  }
+  };
 }

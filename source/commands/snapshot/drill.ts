@@ -6,6 +6,7 @@ import type { KeyCheck } from '../../etcd/distributions/key-check.js';
 import { WriteError } from '../../etcd/files/write-guard.js';
 import { ArchiveError, DamagedFileError } from '../../etcd/snapshots/errors.js';
 import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
+import { countSnapshot } from '../../etcd/snapshots/survey-snapshot.js';
 import { type Digest, isSameDigest, readDigest, withServedData } from '../../local/served-data.js';
 import { ServerFailureError } from '../../local/server-failure.js';
 import { findEtcdProgram, findLackOfSpace, type Trial, tryRestore } from '../../local/trial-restore.js';
@@ -93,7 +94,7 @@ async function readFile(
   invocation: Invocation,
 ): Promise<Pick<Outcome, 'expected' | 'keyCheck'>> {
   const openKeyring = createKeyringOpener(invocation);
-  const { totalKey } = await verifySnapshot(file, invocation);
+  const { totalKey } = await verifySnapshot(file, invocation, countSnapshot);
   return withProgress(invocation.io, (task) =>
     withServedData(
       file.path,

@@ -14,7 +14,7 @@ import { readRecipients } from '../../etcd/snapshots/age.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { receiveChunks, type SnapshotChunk } from '../../etcd/snapshots/save-snapshot.js';
 import { createSnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
-import { readClusterRevision } from '../../etcd/snapshots/survey-snapshot.js';
+import { countSnapshot, readClusterRevision } from '../../etcd/snapshots/survey-snapshot.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { linesText } from '../shared/output/write.js';
@@ -104,7 +104,7 @@ export async function receiveDraft(
   );
   try {
     const file = createSnapshotFile(name, target.handle, bytes);
-    const { totalKey, revision } = await verifySnapshot(file, invocation);
+    const { totalKey, revision } = await verifySnapshot(file, invocation, countSnapshot);
     // A backup without a fingerprint is better than none.
     const identity = await readSnapshotIdentity(file).catch(() => ({}));
     return { bytes, keys: totalKey, revision: await readClusterRevision(file, revision), identity };

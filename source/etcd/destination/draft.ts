@@ -7,7 +7,7 @@ import { encryptChunks, findFingerprint, findLabel } from '../snapshots/age.js';
 import type { KeyCount } from '../snapshots/retention.js';
 import type { SnapshotFile } from '../snapshots/snapshot-file.js';
 import { createSnapshotFile } from '../snapshots/snapshot-file.js';
-import { surveySnapshot } from '../snapshots/survey-snapshot.js';
+import { countSnapshot } from '../snapshots/survey-snapshot.js';
 import type { DestinationOptions, Draft, OpenSnapshot, StoredIdentity } from './destination.js';
 import { type Fingerprint, formatFingerprint, parseFingerprint, putsMax } from './fingerprint.js';
 
@@ -101,7 +101,7 @@ export const openDraft = (file: GuardedFile, { bytes }: Draft): OpenSnapshot =>
 
 export async function surveyKeys(file: SnapshotFile, signal: AbortSignal): Promise<KeyCount> {
   try {
-    return (await surveySnapshot(file, signal)).totalKey;
+    return (await countSnapshot(file, signal)).totalKey;
   } catch {
     signal.throwIfAborted();
     return 'unreadable';

@@ -52,7 +52,7 @@ function guardFile(file: DiskFile, size: number, guard: WriteGuard): DiskFile & 
       return file.truncate(length);
     },
     size: () => file.size(),
-    read: (offset, length) => file.read(offset, length),
+    read: (offset, length, into) => file.read(offset, length, into),
     sync: () => file.sync(),
     close: () => file.close(),
   };

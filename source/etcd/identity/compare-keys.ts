@@ -1,5 +1,6 @@
 /** Compares all keys of two snapshots, because after a compaction a single key may be the only trace of a fork. */
 
+import type { VisitEntry } from '../../../node-core/formats/bbolt/page.js';
 import type { ReadAt } from '../../../node-core/formats/bbolt/read-at.js';
 import { type Database, openDatabase } from '../../../node-core/formats/bbolt/reader.js';
 import { crc32c } from '../../../node-core/formats/checksum/crc32c.js';
@@ -34,7 +35,7 @@ export async function compareKeys(
   const passes = Math.ceil(later.keys / passKeysMax);
   const counts = { shared: 0, conflicting: 0 };
   for (let pass = 0; pass < passes; pass += 1) {
-    const scan = { signal, includes: (key: Uint8Array) => crc32c(key) % passes === pass };
+    const scan = { signal, includes: (key: Uint8Array) => passes === 1 || crc32c(key) % passes === pass };
     const living = new Map<ByteString, SampledPut>();
     await visitChanges(before, scan, (change, isDeletion) => {
       if (isDeletion) {
@@ -67,14 +68,12 @@ async function visitChanges(
   { signal, includes }: { readonly signal: AbortSignal; includes(key: Uint8Array): boolean },
   visit: (change: KeyValue, isDeletion: boolean) => void,
 ): Promise<void> {
-  for await (const batch of (await database.findBucket('key'))?.entries() ?? []) {
-    signal.throwIfAborted();
-    for (const { key, value } of batch) {
-      const change = KeyValue.decode(value);
-      // A restore with `--bump-revision` writes a change without a key.
-      if (value.length > 0 && includes(change.key)) {
-        visit(change, decodeRevisionKey(key).tombstone);
-      }
+  const visitEntry: VisitEntry = (bytes, start, valueStart, end) => {
+    const change = KeyValue.decode(bytes.subarray(valueStart, end));
+    // A restore with `--bump-revision` writes a change without a key.
+    if (end > valueStart && includes(change.key)) {
+      visit(change, decodeRevisionKey(bytes, start, valueStart).tombstone);
     }
-  }
+  };
+  await (await database.findBucket('key'))?.visitEntries(visitEntry, () => signal.throwIfAborted());
 }

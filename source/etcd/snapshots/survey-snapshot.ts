@@ -1,18 +1,17 @@
 import { CorruptDatabaseError } from '../../../node-core/formats/bbolt/errors.js';
 import { pageFlag, readMeta, readPageHeader } from '../../../node-core/formats/bbolt/format.js';
+import type { VisitEntry } from '../../../node-core/formats/bbolt/page.js';
 import { type Database, openDatabase } from '../../../node-core/formats/bbolt/reader.js';
 import { crc32c } from '../../../node-core/formats/checksum/crc32c.js';
 import { LivingKeys } from '../../../node-core/formats/schema/living-keys.js';
 import { decodeCompactRevision, metaKeys } from '../../../node-core/formats/schema/meta.js';
-import { decodeRevisionKey } from '../../../node-core/formats/schema/revision-key.js';
+import { decodeRevisionKey, type RevisionKey } from '../../../node-core/formats/schema/revision-key.js';
 import { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { ArchiveError } from './errors.js';
 import type { SnapshotFile } from './snapshot-file.js';
 
 /** Facts about a snapshot, with the names and numbers of `etcdutl snapshot status`. */
-export interface SnapshotSurvey {
-  /** CRC-32C over the names of the buckets, their keys and values. */
-  readonly hash: number;
+export interface SnapshotCounts {
   readonly revision: number;
   /** Living keys, as etcdutl counts since 3.6. */
   readonly totalKey: number;
@@ -24,16 +23,35 @@ export interface SnapshotSurvey {
   readonly entries: number;
 }
 
-/**
- * Reads every page that is in use, and decodes every revision and key. This finds damage to the structure of
- * the database, but not to the values: only the SHA-256 of a snapshot covers the values.
- * @throws CorruptDatabaseError, MalformedRevisionKeyError, MalformedMessageError, ArchiveError, and the
- * reason of the signal
- */
+export interface SnapshotSurvey extends SnapshotCounts {
+  /** CRC-32C over the names of the buckets, their keys and values. */
+  readonly hash: number;
+}
+
+/** Like `countSnapshot`, and also computes the hash, for which it reads each byte of the values. */
 export async function surveySnapshot(
   file: Pick<SnapshotFile, 'database'>,
   signal: AbortSignal,
 ): Promise<SnapshotSurvey> {
+  let hash = 0;
+  const counts = await countSnapshot(file, signal, (bytes) => {
+    hash = crc32c(bytes, hash);
+  });
+  return { hash, ...counts };
+}
+
+/**
+ * Reads every page that is in use, and decodes every revision and key. This finds damage to the structure of
+ * the database, but not to the values: only the SHA-256 of a snapshot covers the values.
+ * @param onBytes gets the name of each bucket, followed by each of its keys with the value
+ * @throws CorruptDatabaseError, MalformedRevisionKeyError, MalformedMessageError, ArchiveError, and the
+ * reason of the signal
+ */
+export async function countSnapshot(
+  file: Pick<SnapshotFile, 'database'>,
+  signal: AbortSignal,
+  onBytes?: (bytes: Uint8Array) => void,
+): Promise<SnapshotCounts> {
   const database = await openDatabase(file.database, 'scan');
   await requireMetaPages(file, database);
   const survey = new Survey(await readCompactedRevision(database));
@@ -41,23 +59,20 @@ export async function surveySnapshot(
     throw new ArchiveError('it is a database, but not one of etcd: it has no keys');
   }
   for (const name of await database.bucketNames()) {
-    survey.add(name);
+    onBytes?.(name);
     const isKeys = Buffer.from(name).toString('latin1') === 'key';
-    const bucket = await database.findBucket(name);
-    for await (const batch of bucket?.entries() ?? []) {
-      signal.throwIfAborted();
-      for (const { key, value } of batch) {
-        survey.add(key);
-        survey.add(value);
-        survey.entries += 1;
-        if (isKeys) {
-          survey.addRevision(key, value);
-        }
+    const visit: VisitEntry = (bytes, start, valueStart, end) => {
+      onBytes?.(bytes.subarray(start, end));
+      if (isKeys) {
+        survey.addRevision(decodeRevisionKey(bytes, start, valueStart), bytes.subarray(valueStart, end));
       }
-    }
+    };
+    await (await database.findBucket(name))?.visitEntries(visit, (entries) => {
+      signal.throwIfAborted();
+      survey.entries += entries;
+    });
   }
   return {
-    hash: survey.hash,
     revision: survey.revision,
     totalKey: survey.living.count,
     totalSize: database.sizeBytes,
@@ -104,7 +119,6 @@ async function requireMetaPages(
 }
 
 class Survey {
-  hash = 0;
   revision = 0;
   entries = 0;
   readonly living = new LivingKeys();
@@ -118,12 +132,7 @@ class Survey {
     this.#last = { main: compacted, sub: 0 };
   }
 
-  add(bytes: Uint8Array): void {
-    this.hash = crc32c(bytes, this.hash);
-  }
-
-  addRevision(key: Uint8Array, value: Uint8Array): void {
-    const { main, sub, tombstone } = decodeRevisionKey(key);
+  addRevision({ main, sub, tombstone }: RevisionKey, value: Uint8Array): void {
     this.#requireNext(main, sub);
     const { key: name, modRevision } = KeyValue.decode(value);
     // A deletion has no revision, nor has the empty change of a restore with `--bump-revision`.
