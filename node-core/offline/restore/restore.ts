@@ -14,6 +14,7 @@ import { createWal } from '../../formats/wal/open.js';
 import type { Disk } from '../../ports/disk.js';
 import { writeFile } from '../../ports/write-file.js';
 import { foundingEntries, foundingTerm } from '../../server/proposals/raft-log.js';
+import { awaitAll } from '../../shared/await-all.js';
 import { encodeConfStateJson } from '../../storage/membership/conf-state-json.js';
 import type { FoundingCluster } from '../../storage/membership/founding-cluster.js';
 import { formatId } from '../../storage/membership/member-id.js';
@@ -134,9 +135,14 @@ async function fillMember(
   const snapshots = join(member, 'snap');
   await disk.makeDirectory(snapshots);
   const place = placeOf(cluster);
-  const contents = await makeDatabase(join(snapshots, 'db'), place, options);
+  // Check this first, so that a file which is not a database is refused before anything is written.
+  await openDatabase(options.database);
+  // The disk fills the WAL's segment while the CPU hashes and checks the database.
+  const [contents] = await awaitAll(
+    makeDatabase(join(snapshots, 'db'), place, options),
+    makeLog(walDirectory, place, options),
+  );
   await writeFile(disk, join(snapshots, raftSnapshotName(place)), encodeRaftSnapshot(place, cluster.members));
-  await makeLog(walDirectory, place, options);
   for (const directory of [snapshots, walDirectory, member]) {
     await disk.syncDirectory(directory);
   }
@@ -153,8 +159,6 @@ function placeOf({ members }: FoundingCluster): SnapshotPlace {
 
 async function makeDatabase(path: string, place: SnapshotPlace, options: RestoreOptions): Promise<Contents> {
   const { database, disk, signal, checkHash, onProgress, cluster, bumpRevision, saved } = options;
-  // Check this first, so that a file which is not a database is refused before the copy.
-  await openDatabase(database);
   if (saved !== undefined) {
     await disk.rename(saved.path, path);
   }
