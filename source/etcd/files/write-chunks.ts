@@ -4,27 +4,37 @@ import type { GuardedFile } from './guarded-file.js';
 /** Each write waits for a thread, so small writes take longer in total. */
 const batchBytes = 1 << 20;
 
+/** Fills one batch while the previous batch is written. When it returns or throws, no write is running. */
 export async function writeChunks(
   chunks: AsyncIterable<Uint8Array>,
   target: GuardedFile,
   start = 0,
 ): Promise<void> {
-  const batch = Buffer.allocUnsafeSlow(batchBytes);
+  let [batch, previous] = [Buffer.allocUnsafeSlow(batchBytes), Buffer.allocUnsafeSlow(batchBytes)];
   let [position, filled] = [start, 0];
+  let writing: Promise<unknown> = Promise.resolve();
   const flush = async (): Promise<void> => {
-    await target.write(position, batch.subarray(0, filled));
+    await writing;
+    writing = target.write(position, batch.subarray(0, filled));
+    // The error of a write is thrown when the next batch waits for it.
+    writing.catch(() => undefined);
+    [batch, previous] = [previous, batch];
     [position, filled] = [position + filled, 0];
   };
-  for await (const chunk of chunks) {
-    sweepBuffers(chunk.length);
-    for (let taken = 0; taken < chunk.length;) {
-      const piece = chunk.subarray(taken, taken + batchBytes - filled);
-      batch.set(piece, filled);
-      [taken, filled] = [taken + piece.length, filled + piece.length];
-      if (filled === batchBytes) {
-        await flush();
+  try {
+    for await (const chunk of chunks) {
+      sweepBuffers(chunk.length);
+      for (let taken = 0; taken < chunk.length;) {
+        const piece = chunk.subarray(taken, taken + batchBytes - filled);
+        batch.set(piece, filled);
+        [taken, filled] = [taken + piece.length, filled + piece.length];
+        if (filled === batchBytes) {
+          await flush();
+        }
       }
     }
+    await flush();
+  } finally {
+    await writing;
   }
-  await flush();
 }
