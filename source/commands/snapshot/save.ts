@@ -2,25 +2,28 @@ import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { openDraft } from '../../etcd/destination/draft.js';
-import { guardPath } from '../../etcd/files/write-guard.js';
+import { writeUserFile } from '../../etcd/files/user-file.js';
 import { isS3Url } from '../../etcd/s3/location.js';
-import { type SnapshotChunk, saveSnapshot } from '../../etcd/snapshots/save-snapshot.js';
+import { receiveChunks, type SnapshotChunk } from '../../etcd/snapshots/save-snapshot.js';
 import { rememberSnapshot } from '../../triage/probe-backups.js';
 import type { Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { confirmSnapshot } from '../shared/consistency.js';
-import { parseMomentFlags } from '../shared/moment-flags.js';
 import { ProgressLine, withProgress } from '../shared/progress.js';
 import { findOlderFile, protectOlder, requireOwnObject } from './older-snapshot.js';
 import { openSaveTarget, printSaved, receiveDraft } from './save-steps.js';
 
 /** `snapshot save FILE`: saves a snapshot of a member that a quorum confirms, or else of the first member that responds. */
 export async function runSave(invocation: Invocation, path: string): Promise<number> {
-  const moment = parseMomentFlags(invocation.flags, invocation.io.now());
+  const { flags, io } = invocation;
+  const moment =
+    flags.has('at') || flags.has('rev')
+      ? (await import('../shared/moment-flags.js')).parseMomentFlags(flags, io.now())
+      : undefined;
   if (moment !== undefined) {
     return (await import('./save-past.js')).runSavePast(invocation, path, moment);
   }
-  if (isS3Url(path) || invocation.flags.has('encrypt-to') || (await findOlderFile(path)) !== undefined) {
+  if (isS3Url(path) || flags.has('encrypt-to') || (await findOlderFile(path)) !== undefined) {
     return saveVerified(invocation, path);
   }
   return saveToFile(invocation, path);
@@ -74,17 +77,23 @@ function saveToFile(invocation: Invocation, path: string): Promise<number> {
   return withClient(
     { ...invocation, checksWholeLog: true, canReadFile: true },
     async (client, connection) => {
-      const { header, dbSize } = await client.maintenance.status({ signal: io.signal });
-      (await guardPath(path)).requireRoom(dbSize);
-      const unconfirmed = await confirmSnapshot(client, connection, invocation);
-      const progress = new ProgressLine(io);
+      // The member responds while the guard of the file looks for this host's members.
+      const status = client.maintenance.status({ signal: io.signal });
+      status.catch(() => undefined);
       const source = new Source();
-      const bytes = await saveSnapshot(
-        source.readChunks(client, io.signal),
-        path,
-        ({ receivedBytes, remainingBytes }) =>
-          progress.showBytes('saving', receivedBytes, receivedBytes + remainingBytes),
-      ).finally(() => progress.end());
+      const { bytes, unconfirmed } = await writeUserFile(path, 'replace', async (file) => {
+        file.requireRoom((await status).dbSize);
+        const unconfirmed = await confirmSnapshot(client, connection, invocation);
+        const progress = new ProgressLine(io);
+        const bytes = await receiveChunks(
+          source.readChunks(client, io.signal),
+          file,
+          ({ receivedBytes, remainingBytes }) =>
+            progress.showBytes('saving', receivedBytes, receivedBytes + remainingBytes),
+        ).finally(() => progress.end());
+        return { bytes, unconfirmed };
+      });
+      const { header } = await status;
       if (connection.file === undefined && header !== undefined) {
         await rememberSnapshot(io.env, header.clusterId, path);
       }
