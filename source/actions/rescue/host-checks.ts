@@ -14,7 +14,7 @@ import type { LocalMember } from './local-member.js';
 import { canGiveOwnership } from './ownership.js';
 import { isRunning } from './probe-members.js';
 import type { Situation } from './situation.js';
-import { listVolumeCautions } from './volume-checks.js';
+import { listVolumeCautions } from './volume-cautions.js';
 
 /** @param isDryRun a dry run only warns, so that it can decide whether etcd is stopped at all */
 export function checkStopped({ own, isInUse, member }: Situation, isDryRun: boolean): PlanCheck {

@@ -1,21 +1,18 @@
 /** Collects what a rescue and a rejoin must know about this host's member and the others. */
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { filterAsync } from '../../base/collections.js';
 import type { Fetching } from '../../etcd/backup-store/backup-fetcher.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { responseTimeoutMs } from '../../etcd/client/capture-result.js';
 import { readPeerTls } from '../../etcd/client/peer-port.js';
 import { findChosenKey } from '../../etcd/connect/discovery/chosen-member.js';
 import { findMember } from '../../etcd/connect/discovery/discover.js';
-import { listContainerMembers } from '../../etcd/connect/discovery/running/list-instances.js';
 import { findLocalCluster } from '../../etcd/connect/discovery/running/local-clusters.js';
 import { sharesUrl } from '../../etcd/connect/members/member-urls.js';
 import { listConfigured } from '../../etcd/connect/members/merge-members.js';
 import { readHostData, readKnownMembers } from '../../etcd/connect/members/read-members.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
-import { distributionOf } from '../../etcd/distributions/registry.js';
 import { readClusterBeforeRescue } from '../../etcd/files/kept-data.js';
 import { compareClusters } from '../../etcd/identity/compare-clusters.js';
 import type { MemberIdentity } from '../../etcd/identity/compare-members.js';
@@ -31,13 +28,8 @@ import { distributionAdvice } from '../recovery/steps.js';
 import { nameClaimant } from './cluster-claim.js';
 import { isDatabaseLocked, isDataInUse } from './data-in-use.js';
 import { RescueError } from './errors.js';
-import {
-  findConfiguredMember,
-  findLocalMember,
-  isManagedData,
-  type LocalMember,
-  type MemberOptions,
-} from './local-member.js';
+import { findContainer } from './find-container.js';
+import { findLocalMember, isManagedData, type LocalMember, type MemberOptions } from './local-member.js';
 import {
   addBlockingRules,
   type CandidateMember,
@@ -89,21 +81,6 @@ export async function locateMember(
   const host = openHost(ports.environment);
   const etcd = (await findMember(host)) ?? (await findContainer(host, ports.readHost, options));
   return findLocalMember(host, etcd, options);
-}
-
-/** A container counts only if it has the named data directory, or if discovery chose it for the connection. */
-export async function findContainer(
-  host: HostFiles,
-  readHost: ReadHost | undefined,
-  { dataDirectory }: MemberOptions,
-) {
-  const members =
-    dataDirectory === undefined ? [(await readHost?.(host))?.etcd] : await listContainerMembers(host);
-  const matching = await filterAsync(
-    members.filter((etcd) => distributionOf(etcd?.installation).isContainer),
-    async (etcd) => (await findConfiguredMember(host, etcd, dataDirectory)) !== undefined,
-  );
-  return matching.length === 1 ? matching[0] : undefined;
 }
 
 /** A kubelet reads its manifests every 20 s, and gives a pod 30 s to end. */

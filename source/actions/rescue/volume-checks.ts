@@ -3,13 +3,11 @@
 import { resolve } from 'node:path';
 import { safeText } from '../../base/text/safe-text.js';
 import { findAbsentVolumes } from '../../host/absent-mounts.js';
-import { findVolumeDevice, locateOnDevice } from '../../host/containers/volume-device.js';
+import { locateOnDevice } from '../../host/containers/volume-device.js';
 import { machineHostFiles } from '../../host/host-files.js';
 import { resolveLinks } from '../../host/resolve-links.js';
 import { message } from '../../messages/message.js';
-import { adviseUnmount, explainAbsentMounts } from '../../triage/advise.js';
-import type { PlanCheck } from '../plans/plan.js';
-import { cautionCheck } from '../plans/plan-checks.js';
+import { explainAbsentMounts } from '../../triage/advise.js';
 import { RescueError } from './errors.js';
 import { type DataDirectories, listDirectories } from './swap.js';
 
@@ -35,16 +33,4 @@ export async function requireMountedVolumes(directories: DataDirectories): Promi
         : message`${unseen}: ${explainAbsentMounts([absent])}`,
     );
   }
-}
-
-export async function listVolumeCautions(directories: DataDirectories): Promise<readonly PlanCheck[]> {
-  const host = machineHostFiles('/');
-  const volumes = await Promise.all(listDirectories(directories).map((path) => findVolumeDevice(host, path)));
-  return [...new Set(volumes)].flatMap((volume) =>
-    volume === undefined
-      ? []
-      : cautionCheck(
-          message`if you have mounted ${safeText(volume.place)} by hand, ${adviseUnmount([volume])}`,
-        ),
-  );
 }

@@ -2,6 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { findContainer } from '../../actions/rescue/find-container.js';
 import { findConfiguredMember } from '../../actions/rescue/local-member.js';
 import {
   applyOwnership,
@@ -9,7 +10,6 @@ import {
   claimForOwner,
   findOwnership,
 } from '../../actions/rescue/ownership.js';
-import { findContainer } from '../../actions/rescue/situation.js';
 import { listDirectories } from '../../actions/rescue/swap.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { findMember } from '../../etcd/connect/discovery/discover.js';

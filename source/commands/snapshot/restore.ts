@@ -25,7 +25,10 @@ import { findRestoreHost, fitToHost } from './host-settings.js';
 import { parseRestoredMember } from './initial-cluster.js';
 import { confirmOverLaterData } from './later-data.js';
 import { toReadableError, withSnapshot } from './open-snapshot.js';
-import { checkRestoreAlone, checkRestoreBesideMember, checkRestoreOnHost } from './restore-checks.js';
+import { checkRestoreAlone } from './restore-alone.js';
+
+/** These checks need the client and much of triage, but only a host with a member needs the checks. */
+const loadMemberChecks = () => import('./restore-checks.js');
 
 /**
  * `snapshot restore FILE`: creates a data directory that etcd starts with. The flags are etcdutl's.
@@ -55,9 +58,13 @@ export async function runRestore(
   const { restored, target } = await withSnapshot(path, invocation, async (file) => {
     const { peerUrls } = await readSnapshotFacts(file);
     const check = async () =>
-      host.configured === undefined ? [] : checkRestoreOnHost(file, given, invocation);
+      host.configured === undefined
+        ? []
+        : (await loadMemberChecks()).checkRestoreOnHost(file, given, invocation);
     const isBesideMember = host.configured === undefined && host.hostEtcd?.dataDirectory !== undefined;
-    const warnings = await (isBesideMember ? checkRestoreBesideMember(file, invocation) : check());
+    const warnings = isBesideMember
+      ? await (await loadMemberChecks()).checkRestoreBesideMember(file, invocation)
+      : await check();
     const alone = await checkRestoreAlone({ file, target: given, host, again }, invocation);
     const fitted = await fitToHost(given, host, peerUrls, invocation);
     await writeHint(io, linesText([...fitted.notes, ...warnings, ...alone]));
