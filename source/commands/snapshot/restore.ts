@@ -48,6 +48,7 @@ export async function runRestore(
     dataDirectory: parseTextFlag(flags, 'data-dir') ?? `${member.name}.etcd`,
     walDirectory: parseTextFlag(flags, 'wal-dir'),
     skipsHashCheck: flags.has('skip-hash-check'),
+    host: host.host,
   };
   await requireMountedVolumes({ data: given.dataDirectory, wal: given.walDirectory });
   await removeKilledRestore(given);

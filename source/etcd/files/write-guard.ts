@@ -47,6 +47,8 @@ export interface GuardOptions {
    * path among the member's files, for a caller that has made sure that the member is stopped.
    */
   readonly memberData?: 'new' | 'in-place';
+  /** This host, if the caller has opened it already. Its configuration is then not read a second time. */
+  readonly host?: HostFiles | undefined;
 }
 
 /** @param path a file or a directory, which need not exist @throws WriteError if it belongs to a member */
@@ -55,7 +57,7 @@ export async function guardPath(path: string, options: GuardOptions = {}): Promi
   const target = await resolveLinks(path);
   // A new file replaces a symbolic link at the end of its path, so both ends of the link count.
   const entry = join(await resolveLinks(dirname(path)), basename(path));
-  const members = await findHostMembers(target, entry);
+  const members = await findHostMembers(options.host ?? openHost(readEnvironment()), [target, entry]);
   for (const each of memberData === 'in-place' ? [] : new Set([target, entry])) {
     if (await isMemberFile(each, members)) {
       throw new WriteError(
@@ -178,8 +180,10 @@ interface HostMember extends MemberDirectories {
  * host's files configure, and any member whose data directory contains the path. Connection flags and
  * contexts have no effect on this.
  */
-async function findHostMembers(...realPaths: readonly string[]): Promise<readonly HostMember[]> {
-  const host = openHost(readEnvironment());
+async function findHostMembers(
+  host: HostFiles,
+  realPaths: readonly string[],
+): Promise<readonly HostMember[]> {
   const procs = new Set(['/proc', await host.actualPath('/proc')]);
   const [configured, ...running] = await Promise.all([
     unlessHanging(findConfigured(host)),

@@ -3,6 +3,7 @@ import { walSegmentBytes } from '../../../node-core/formats/wal/segment-size.js'
 import type { SavedDatabase } from '../../../node-core/offline/restore/restore.js';
 import type { Disk } from '../../../node-core/ports/disk.js';
 import { byteSize, formatNumber } from '../../base/text/quantities.js';
+import type { HostFiles } from '../../host/host-files.js';
 import { guardDisk } from '../files/guarded-file.js';
 import { guardPath } from '../files/write-guard.js';
 import type { SnapshotFile } from './snapshot-file.js';
@@ -27,6 +28,8 @@ export interface RestoreTarget {
   readonly isStaged?: boolean;
   /** True to turn authentication off. */
   readonly withoutAuth?: boolean;
+  /** This host, if the caller has opened it already. */
+  readonly host?: HostFiles;
 }
 
 /** Long work that can be cancelled, and says what it does. */
@@ -51,10 +54,14 @@ export async function removeKilledRestore({ dataDirectory, walDirectory }: Resto
 }
 
 async function guardTarget(
-  { dataDirectory, walDirectory, isStaged }: RestoreTarget,
+  { dataDirectory, walDirectory, isStaged, host }: RestoreTarget,
   bytes: number,
 ): Promise<Disk> {
-  const options = { advice: 'restore to another disk', memberData: isStaged ? 'in-place' : 'new' } as const;
+  const options = {
+    advice: 'restore to another disk',
+    memberData: isStaged ? 'in-place' : 'new',
+    host,
+  } as const;
   const data = await guardPath(resolve(dataDirectory), options);
   const wal = walDirectory === undefined ? data : await guardPath(resolve(walDirectory), options);
   data.requireRoom(wal === data ? bytes + walSegmentBytes : bytes);
