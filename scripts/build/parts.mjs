@@ -1,12 +1,13 @@
 /**
  * Groups esbuild's chunks into parts. esbuild splits the program at its dynamic imports into hundreds of chunks,
  * and each file costs a start about half a millisecond. A part is one file, which is loaded as a whole with its
- * compiled code. A chunk in it is evaluated when it is first imported.
+ * compiled code. A chunk in it is a function, so it costs almost nothing until it is evaluated.
  * Parts follow the folders and ordinary dynamic imports, so no list of modules to load late needs upkeep.
  */
 
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { build } from 'esbuild';
+import { transform } from 'esbuild';
 
 /** The dynamic imports between `cli.ts` and the inspector's first frame. */
 const firstFrameEntries = ['source/commands/inspect.ts', 'source/inspector/app/run.tsx'];
@@ -101,24 +102,6 @@ const effectParts = ['actions', 'etcd', 'inspector', 'keys-re2js', 'local'];
 export const isStartPart = (part) =>
   /^(?:cli$|first-|client-|probe-)/u.test(part) || effectParts.includes(part);
 
-/** Replaces imports from other parts by the name of the part and the chunk. */
-const linkParts = (part, chunks, partOfChunk) => ({
-  name: 'link-parts',
-  setup(build) {
-    build.onResolve({ filter: /^\.\.?\/.*\.mjs$/ }, ({ path: asked }) => {
-      const chunk = path.basename(asked);
-      const itsPart = partOfChunk.get(chunk);
-      return itsPart === part
-        ? { path: chunk, namespace: 'chunk' }
-        : { path: `part:${itsPart}/${chunk}`, external: true };
-    });
-    build.onLoad({ filter: /.*/, namespace: 'chunk' }, ({ path: chunk }) => ({
-      contents: chunks.get(chunk),
-      loader: 'js',
-    }));
-  },
-});
-
 /**
  * Escapes all characters that are not ASCII, so that the text is read fast and takes one byte a character.
  * esbuild leaves them in regular expressions, where an escape has the same meaning, even for half of a
@@ -128,25 +111,49 @@ const asAscii = (text) =>
   text.replaceAll(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 /**
- * esbuild's `__toCommonJS` copies the getters of a chunk's exports into a second layer of getters. A start evaluates
- * hundreds of chunks, so this replacement returns the first layer.
+ * Points the imports of a chunk at `source/startup/parts.ts`. esbuild also makes each entry import all chunks that it
+ * can reach, for their side effects. These imports would be a third of all text, and are dropped. So a module's top
+ * level must not change another module's state.
  */
-function shareExports(text) {
-  const helper = /([\w$]+)=>[\w$]+\(([\w$]+)\(\{\},("__esModule",\{value:!0\})\),\1\)/u;
-  if (text.includes('"__esModule"') && !helper.test(text)) {
-    throw new Error("esbuild's __toCommonJS has changed: update scripts/build/parts.mjs");
-  }
-  return text.replace(helper, '$1=>$2($1,$3)');
+function linkImports(text, partOfChunk) {
+  const locate = (chunk) => `${partOfChunk.get(chunk)}/${chunk}`;
+  return text
+    .replaceAll(/import"\.\/[\w.-]+\.mjs";/gu, '')
+    .replaceAll(/from"\.\/([\w.-]+\.mjs)"/gu, (_, chunk) => `from"import:${locate(chunk)}"`)
+    .replaceAll(
+      /import\("\.\/([\w.-]+\.mjs)"\)/gu,
+      (_, chunk) => `Promise.resolve("part:${locate(chunk)}").then(require)`,
+    );
 }
 
-/** Returns the text of one part: a function whose result has one function for each chunk. */
-async function writePart(part, chunks, partOfChunk) {
-  const own = [...chunks.keys()].filter((chunk) => partOfChunk.get(chunk) === part).sort();
-  const contents = own.map((chunk) => `exports[${JSON.stringify(chunk)}]=()=>require('./${chunk}');`);
-  const { outputFiles } = await build({
-    stdin: { contents: contents.join('\n'), loader: 'js' },
-    bundle: true,
-    write: false,
+/** False if the chunk may assign an export later. The linter allows no `var`, but a package can do anything. */
+const hasConstantExports = ({ inputs, entryPoint }, root) =>
+  [...Object.keys(inputs), entryPoint ?? []]
+    .flat()
+    .every(
+      (file) =>
+        /^(?:source|node-core|proto)\//u.test(file) &&
+        !/^export let /mu.test(readFileSync(path.join(root, file.replace(/\?.*/u, '')), 'utf8')),
+    );
+
+/** Replaces the export at the end of a chunk with an object. esbuild would make two getters for each name. */
+function collectExports(text, isConstant) {
+  const formatProperty = (specifier) => {
+    const [local, name = local] = specifier.split(' as ');
+    return isConstant ? `${name}:${local}` : `get ${name}(){return ${local}}`;
+  };
+  return text.replace(
+    /export\{([^{}]+)\};\n$/u,
+    (_, list) => `__exports={${list.split(',').map(formatProperty).join()}};`,
+  );
+}
+
+/** Converts a chunk to a function that evaluates it, and returns its exports. */
+async function writeChunk(name, text) {
+  if (/(?:from|import\(?)"\.\/[\w.-]+\.mjs"|\bexport\b[^;]*;\n$/u.test(text)) {
+    throw new Error(`${name} has an import or an export of an unknown form: update scripts/build/parts.mjs`);
+  }
+  const { code } = await transform(text, {
     platform: 'node',
     format: 'cjs',
     target: 'node24',
@@ -154,23 +161,28 @@ async function writePart(part, chunks, partOfChunk) {
     define: { 'import.meta': '__meta' },
     minify: true,
     legalComments: 'none',
-    external: ['native:*'],
-    plugins: [linkParts(part, chunks, partOfChunk)],
-    logLevel: 'warning',
   });
-  return asAscii(`(function(require,exports,__meta){${shareExports(outputFiles[0].text)}})`);
+  return `exports[${JSON.stringify(name)}]=()=>{var __exports={};${code}return __exports};`;
 }
 
 /**
  * @param result esbuild's result with `splitting` and `metafile`, and without `write`
- * @returns the text of each part by its name
+ * @returns the text of each part by its name: a function that adds one function for each chunk to `exports`
  */
-export async function makeParts({ metafile, outputFiles }) {
-  const byName = (entries) => new Map(entries.map(([file, value]) => [path.basename(file), value]));
-  const partOfChunk = byName([...assign(metafile.outputs)]);
-  const chunks = byName(outputFiles.map(({ path: file, text }) => [file, text]));
-  const parts = [...new Set(partOfChunk.values())].sort();
+export async function makeParts({ metafile: { outputs }, outputFiles }) {
+  const partOfChunk = assign(outputs);
+  const writing = outputFiles.map(async ({ path: file, text }) => {
+    const name = path.basename(file);
+    const isConstant = hasConstantExports(outputs[name], path.dirname(file));
+    const code = await writeChunk(name, collectExports(linkImports(text, partOfChunk), isConstant));
+    return { part: partOfChunk.get(name), code };
+  });
+  const parts = Map.groupBy(await Promise.all(writing), ({ part }) => part);
+  const join = (chunks) => chunks.map(({ code }) => code).join('');
   return new Map(
-    await Promise.all(parts.map(async (part) => [part, await writePart(part, chunks, partOfChunk)])),
+    [...parts].map(([part, chunks]) => [
+      part,
+      asAscii(`(function(require,exports,__meta){${join(chunks)}})`),
+    ]),
   );
 }

@@ -19,7 +19,7 @@ import { listBundled, thirdPartyNotices } from './notices.mjs';
 import { editPackages, inkEdits } from './package-edits.mjs';
 import { isStartPart, makeParts } from './parts.mjs';
 import { writeShellFiles } from './shell-files.mjs';
-import { writeStartCode } from './start-code.mjs';
+import { shortCommands, withMember, writeCommandCode, writeInspectorCode } from './start-code.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const { version, engines } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
@@ -92,6 +92,7 @@ export const buildEntry = (id, { define, ...options }) =>
       __ETCDSCOPE_BUILD__: JSON.stringify(id),
       __ETCDSCOPE_OLDEST_NODE__: JSON.stringify(engines.node.replace('>=', '')),
       __ETCDSCOPE_IS_ONE_FILE__: 'false',
+      __ETCDSCOPE_SHORT_COMMANDS__: JSON.stringify(shortCommands.map(([name]) => name)),
       ...define,
     },
     ...options,
@@ -184,7 +185,6 @@ export async function buildProgram({ define = {}, isPortable }) {
   for (const [name, text] of parts) {
     writeFileSync(`${pathOf(name)}.cjs`, text);
   }
-  writeMissingCode(parts.keys().filter((name) => !isStartPart(name)));
   mkdirSync(path.join(folder, 'native'));
   for (const { name, file } of nativeModules(isPortable)) {
     copyFileSync(file, path.join(folder, 'native', name));
@@ -192,7 +192,12 @@ export async function buildProgram({ define = {}, isPortable }) {
   const outfile = path.join(folder, 'etcdscope.mjs');
   const { metafile } = await buildEntry(id, { outfile, banner, define });
   chmodSync(outfile, 0o755);
-  await writeStartCode(outfile, path.join(folder, 'parts'));
+  // A run saves code only if the build has none for it, so the order matters.
+  await withMember(outfile, async (member) => {
+    await writeCommandCode(member, path.join(folder, 'parts'));
+    writeMissingCode(parts.keys().filter((name) => !isStartPart(name)));
+    await writeInspectorCode(member, path.join(folder, 'parts'));
+  });
   writeMissingCode(parts.keys());
   await writeShellFiles(outfile, path.join(folder, 'share'));
   const bundled = listBundled([...metafiles, metafile]);

@@ -1,7 +1,7 @@
 /**
  * V8 takes about 10 ms a megabyte to load compiled code, and a start calls only half of the functions in the parts that
- * it loads. So those parts get the code of a real start, up to its verdict about a healthy member. Their other
- * functions are compiled when called.
+ * it loads. So those parts get the code of a real start of the inspector, up to its verdict about a healthy member. A
+ * short command calls fewer still, and gets the code of its own run. Other functions are compiled when called.
  */
 
 import { execFile, spawn } from 'node:child_process';
@@ -27,14 +27,23 @@ const firstFrameMark = '\n';
 /** A second start continues until the effects of all panes have run, and gives the code of their parts. */
 const effectsMs = 300;
 
-/**
- * Stands in for a terminal, and ends the program `delayMs` after the frame that comes with `mark`. Long timers and V8's flags
- * are held, because on a slow machine the program would save its code too early, or not at all.
- */
-const simulateTerminal = (mark, delayMs) => `
+/** The commands whose start takes most of their time. They run in this order, and leave no key. */
+export const shortCommands = [
+  ['put', '/config/limit', '200', '--yes'],
+  ['get', '/config/limit'],
+  ['ctl', 'get', '/config/limit'],
+  ['status'],
+  ['del', '/config/limit', '--yes'],
+];
+
+/** Holds long timers and V8's flags, because on a slow machine the program would save its code too early, or not at all. */
+const holdTimers = `
   const { setTimeout } = globalThis;
   globalThis.setTimeout = (call, ms, ...rest) => setTimeout(call, ms >= 1000 ? ${timeoutMs} : ms, ...rest);
-  process.getBuiltinModule('node:v8').setFlagsFromString = () => {};
+  process.getBuiltinModule('node:v8').setFlagsFromString = () => {};`;
+
+/** Stands in for a terminal, and ends the program `delayMs` after the frame that comes with `mark`. */
+const simulateTerminal = (mark, delayMs) => `
   Object.assign(process.stdin, { isTTY: true, setRawMode: () => process.stdin });
   Object.assign(process.stdout, { isTTY: true, columns: 120, rows: 40 });
   process.stdout.write = (text) => {
@@ -73,45 +82,61 @@ async function startMember(program, home) {
   };
 }
 
-/** Starts the built inspector in an empty home and on an empty host, and adds the code that `folder` lacks. */
-export async function writeStartCode(program, folder) {
+/** Calls `use` with a member, and with an empty folder that serves the built program as its home and its host. */
+export async function withMember(program, use) {
   const home = mkdtempSync(path.join(tmpdir(), 'etcdscope-build-'));
-  // Compiled code fits only the V8 flags that it was made with.
-  const { NODE_OPTIONS } = process.env;
-  const member = await startMember(program, home);
+  const { isRunning, stop } = await startMember(program, home);
   try {
-    if (!member.isRunning) {
+    if (!isRunning) {
       process.stderr.write('build: the bundled server does not run here: the first verdict will be slower\n');
     }
-    for (const delayMs of [0, effectsMs]) {
-      const terminal = simulateTerminal(member.isRunning ? verdictMark : firstFrameMark, delayMs);
-      await promisify(execFile)(
-        process.execPath,
-        [
-          `--import=data:text/javascript,${encodeURIComponent(terminal)}`,
-          program,
-          `--endpoints=${clientUrl}`,
-        ],
-        {
-          cwd: home,
-          timeout: timeoutMs,
-          env: {
-            HOME: home,
-            XDG_CACHE_HOME: home,
-            ETCDSCOPE_ROOT: home,
-            TERM: 'xterm-256color',
-            LANG: 'C.UTF-8',
-            NODE_OPTIONS,
-          },
-        },
-      );
-      const saved = path.join(home, 'etcdscope', 'code');
-      for (const file of readdirSync(saved).filter((each) => !existsSync(path.join(folder, each)))) {
-        writeFileSync(path.join(folder, file), readFileSync(path.join(saved, file)).subarray(sumBytes));
-      }
-    }
+    await use({ program, home, isRunning });
   } finally {
-    await member.stop();
+    await stop();
     rmSync(home, { recursive: true });
+  }
+}
+
+/** Runs the built program, and adds the code that `folder` lacks. */
+async function addCodeOfRun({ program, home }, folder, words, preload = '') {
+  // Compiled code fits only the V8 flags that it was made with.
+  const { NODE_OPTIONS } = process.env;
+  await promisify(execFile)(
+    process.execPath,
+    [
+      `--import=data:text/javascript,${encodeURIComponent(holdTimers + preload)}`,
+      program,
+      ...words,
+      `--endpoints=${clientUrl}`,
+    ],
+    {
+      cwd: home,
+      timeout: timeoutMs,
+      env: {
+        HOME: home,
+        XDG_CACHE_HOME: home,
+        ETCDSCOPE_ROOT: home,
+        TERM: 'xterm-256color',
+        LANG: 'C.UTF-8',
+        NODE_OPTIONS,
+      },
+    },
+  );
+  const saved = path.join(home, 'etcdscope', 'code');
+  for (const file of readdirSync(saved).filter((each) => !existsSync(path.join(folder, each)))) {
+    writeFileSync(path.join(folder, file), readFileSync(path.join(saved, file)).subarray(sumBytes));
+  }
+}
+
+export async function writeCommandCode(member, folder) {
+  for (const words of member.isRunning ? shortCommands : []) {
+    await addCodeOfRun(member, folder, words);
+  }
+}
+
+export async function writeInspectorCode(member, folder) {
+  const mark = member.isRunning ? verdictMark : firstFrameMark;
+  for (const delayMs of [0, effectsMs]) {
+    await addCodeOfRun(member, folder, [], simulateTerminal(mark, delayMs));
   }
 }

@@ -30,6 +30,8 @@ export interface CodePlaces {
   readonly shipped: (file: string) => Buffer | undefined;
   /** Identifies the build, so that code of another build is never used. */
   readonly build: string;
+  /** Set for a command that has code of its own, with only the functions that it calls. */
+  readonly command?: string | undefined;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Called once, when a part had to be compiled. `saveAll` then saves the code. */
   readonly onNew: () => void;
@@ -49,15 +51,17 @@ export class CompiledCode {
   readonly #isOff: boolean;
   readonly #shipped: CodePlaces['shipped'];
   readonly #build: string;
+  readonly #prefix: string;
   readonly #kept: string;
   readonly #onNew: () => void;
   readonly #tag = cachedDataVersionTag();
   readonly #compiled: Compiled[] = [];
 
-  constructor({ shipped, build, environment, onNew }: CodePlaces) {
+  constructor({ shipped, build, command, environment, onNew }: CodePlaces) {
     this.#isOff = environment['NODE_DISABLE_COMPILE_CACHE'] !== undefined;
     this.#shipped = shipped;
     this.#build = build;
+    this.#prefix = command === undefined ? '' : `${command}.`;
     this.#onNew = onNew;
     const caches = environment['XDG_CACHE_HOME'] || path.join(userHome(), '.cache');
     this.#kept = path.join(caches, 'etcdscope', 'code');
@@ -91,7 +95,7 @@ export class CompiledCode {
       }
       this.#removeOtherBuilds();
       for (const { part, script } of this.#compiled) {
-        replaceFile(path.join(this.#kept, this.#fileOf(part)), script.createCachedData());
+        replaceFile(path.join(this.#kept, this.#prefix + this.#fileOf(part)), script.createCachedData());
       }
     } catch {
       // The home cannot be written to. Starts take longer, and nothing else changes.
@@ -105,10 +109,12 @@ export class CompiledCode {
 
   /**
    * Finds code for a part. Saved code comes first, because it exists only if V8 did not accept the build's.
+   * A command has no code of its own for a part that it rarely loads.
    */
   #find(part: string): Buffer | undefined {
     const file = this.#fileOf(part);
-    return this.#findKept(path.join(this.#kept, file)) ?? this.#shipped(file);
+    const own = this.#prefix + file;
+    return this.#findKept(path.join(this.#kept, own)) ?? this.#shipped(own) ?? this.#shipped(file);
   }
 
   #findKept(file: string): Buffer | undefined {

@@ -2,10 +2,14 @@
 
 import { createRequire } from 'node:module';
 import { ExpectedError } from '../../node-core/shared/expected-error.js';
+import { argv } from './arguments.js';
 import { CompiledCode } from './compiled-code.js';
+import { deferExports } from './defer-exports.js';
 import { loadNativeModule, readProgramFile } from './program-files.js';
 
 declare const __ETCDSCOPE_BUILD__: string;
+/** The commands that `scripts/build/start-code.mjs` runs, to give them code of their own. */
+declare const __ETCDSCOPE_SHORT_COMMANDS__: readonly string[];
 
 const requireFromNode = createRequire(import.meta.url);
 
@@ -14,16 +18,23 @@ type Chunks = Record<string, () => unknown>;
 
 /**
  * The function in a file of `parts/`. It adds its chunks to `chunks`, and requires others as
- * `part:NAME/CHUNK`.
+ * `part:NAME/CHUNK`, or as `import:NAME/CHUNK` for a static import.
  */
 type Part = (require: (id: string) => unknown, chunks: Chunks, meta: { readonly url: string }) => void;
 
 /** Delay before code is saved. By then most machines show the screen with its first keys. */
 const saveAfterMs = 1_000;
 
+/** Usually the command's name, because values of flags such as URLs and paths are no plain words. */
+const firstWord = argv.find((argument) => /^[a-z][a-z-]*$/u.test(argument));
+
+/** A wrong guess only makes the start slower. */
+const shortCommand = __ETCDSCOPE_SHORT_COMMANDS__.find((name) => name === firstWord);
+
 const code = new CompiledCode({
   shipped: (file) => readProgramFile(`parts/${file}`),
   build: __ETCDSCOPE_BUILD__,
+  command: shortCommand,
   environment: process.env,
   onNew: saveCodeLater,
 });
@@ -70,8 +81,16 @@ function requireFirst(id: string): unknown {
   if (id === 'native:lmdb') {
     return loadLmdb();
   }
-  const [, part, chunk] = /^part:([\w-]+)\/(.+)$/.exec(id) ?? [];
-  return part === undefined || chunk === undefined ? requireFromNode(id) : loadPart(part, chunk);
+  const [, kind, part, chunk] = /^(part|import):([\w-]+)\/(.+)$/.exec(id) ?? [];
+  if (part === undefined || chunk === undefined) {
+    return requireFromNode(id);
+  }
+  if (kind === 'part') {
+    return loadPart(part, chunk);
+  }
+  // A program that runs for long loads its imports at once, because an upgrade may remove their files meanwhile.
+  const load = () => requireFromPart(`part:${part}/${chunk}`) as object;
+  return shortCommand === undefined ? load() : deferExports(load);
 }
 
 /** Linux has one native module for each C library. */

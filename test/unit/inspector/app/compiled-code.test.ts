@@ -127,3 +127,20 @@ test('the build left code of every part, for the Node that built it', async () =
     assert.equal(text, await readFile(path.join(parts, file), 'utf8'), file);
   }
 });
+
+test("a short command prefers the build's code of its own run, and takes the general code for other parts", () => {
+  const asked: string[] = [];
+  const code = new CompiledCode({
+    shipped: (file) => {
+      asked.push(file.split('-')[0] ?? '');
+      return file.startsWith('get.usual-') ? new Script(text).createCachedData() : undefined;
+    },
+    build: 'first',
+    command: 'get',
+    environment: { XDG_CACHE_HOME: path.join(tmpdir(), 'etcdscope-no-such-cache') },
+    onNew: () => undefined,
+  });
+  code.compile('usual', 'usual.cjs', text);
+  code.compile('rare', 'rare.cjs', text);
+  assert.deepEqual(asked, ['get.usual', 'get.rare', 'rare']);
+});
