@@ -1,5 +1,6 @@
 /** The consistency of the commands that print keys or objects. */
 
+import type { RangeRequest } from '../../../proto/generated/etcdserverpb.js';
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Confirmation, EtcdClient, KvApi } from '../../etcd/client/api.js';
@@ -119,6 +120,12 @@ export async function confirmSnapshot(
   }
 }
 
+const earlyKeysMax = 32;
+
+/** True for a read of the present that costs little if it has to be repeated. */
+const isSmallRead = ({ rangeEnd, revision, limit = 0 }: Partial<RangeRequest>): boolean =>
+  !revision && (!rangeEnd?.length || (limit > 0 && limit <= earlyKeysMax));
+
 class Reads {
   /** Set once a read has fallen back. */
   warning: string | undefined;
@@ -130,7 +137,10 @@ class Reads {
     this.#signal = signal;
   }
 
-  /** One linearizable read precedes the first request. The member then has all earlier writes, so it serves the rest alone. */
+  /**
+   * One linearizable read precedes the first request. The member then has all earlier writes, so it serves the rest alone.
+   * A small first request is sent at the same time, and counts if its response has the confirmed revision.
+   */
   wrap(client: EtcdClient, commandFlags: CommandFlags): EtcdClient {
     const { kv, lease } = client;
     let confirming: Promise<Confirmation> | undefined;
@@ -141,8 +151,13 @@ class Reads {
       return confirming;
     };
     const range: KvApi['range'] = async (request, options) => {
-      const found = await confirm(request.key);
       const local = { ...request, serializable: true };
+      const isEarly =
+        confirming === undefined && this.#level === 'linearizable-first' && isSmallRead(request);
+      const early = isEarly
+        ? kv.range(local, { ...options, unexplained: true }).catch(() => undefined)
+        : undefined;
+      const found = await confirm(request.key);
       if (found?.kind === 'unconfirmed') {
         return kv.range(local, { ...options, allowsCache: true });
       }
@@ -150,8 +165,8 @@ class Reads {
         return kv.range(local, options);
       }
       if (found.revision !== undefined) {
-        const response = await kv.range(local, options);
-        // An older response comes from the cache of a proxy, or from another member after a failover.
+        const response = (found.isSameMember && (await early)) || (await kv.range(local, options));
+        // An older response comes from the cache of a proxy, from another member after a failover, or was sent early.
         if ((response.header?.revision ?? 0) >= found.revision) {
           return response;
         }

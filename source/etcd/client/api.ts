@@ -41,8 +41,13 @@ export interface ConfirmOptions {
 }
 
 export type Confirmation =
-  /** `revision` is undefined on a store without Raft, and if the user may not read the key. */
-  | { readonly kind: 'confirmed'; readonly revision: number | undefined }
+  | {
+      readonly kind: 'confirmed';
+      /** Undefined on a store without Raft, and if the user may not read the key. */
+      readonly revision: number | undefined;
+      /** True if the member that was in use has confirmed the read, and no other member. */
+      readonly isSameMember?: boolean;
+    }
   | { readonly kind: 'unconfirmed'; readonly endpoint: Endpoint; readonly error: EtcdError };
 
 export type ConnectionState = { readonly foreign?: ForeignCluster } & (

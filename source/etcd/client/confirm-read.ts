@@ -47,7 +47,7 @@ export async function confirmRead(
   try {
     const found = await attempt.findMember(endpoint);
     pool.prefer(found.endpoint);
-    return { kind: 'confirmed', revision: found.revision };
+    return { kind: 'confirmed', revision: found.revision, isSameMember: found.endpoint === endpoint };
   } catch (error) {
     const own: unknown = error instanceof AggregateError ? error.errors[0] : error;
     if (!(own instanceof EtcdError) || own.kind === 'cancelled' || own.kind === 'unauthenticated') {
