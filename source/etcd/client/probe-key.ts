@@ -1,4 +1,4 @@
-import type { CallOptions, EtcdClient } from './api.js';
+import type { EtcdClient } from './api.js';
 import { EtcdError } from './errors.js';
 
 /**
@@ -19,23 +19,25 @@ export interface Probe {
  * revisions.
  * @throws EtcdError when there is none, or the server does not respond.
  */
-export async function findProbeKey(
+export const findProbeKey = (
   { kv }: Pick<EtcdClient, 'kv'>,
   signal: AbortSignal | undefined,
-): Promise<Probe> {
-  const options: CallOptions = { signal };
-  const probeWith = async (key: Uint8Array): Promise<Probe> => {
-    const { header } = await kv.range({ key, countOnly: true, serializable: true }, options);
+): Promise<Probe> =>
+  withProbeKey(async (key) => {
+    const { header } = await kv.range({ key, countOnly: true, serializable: true }, { signal });
     return { key, revision: header?.revision ?? 0 };
-  };
+  });
+
+/** Makes a read with the usual key. If this user may not read that key, repeats the read with a key of the user's roles. */
+export async function withProbeKey<T>(read: (key: Uint8Array) => Promise<T>): Promise<T> {
   try {
-    return await probeWith(usual);
+    return await read(usual);
   } catch (error) {
     const grants = error instanceof EtcdError ? error.grants : undefined;
     const readable = grants?.find(({ mayRead, key }) => mayRead && key.length > 0);
     if (readable === undefined) {
       throw error;
     }
-    return probeWith(readable.key);
+    return read(readable.key);
   }
 }

@@ -4,7 +4,7 @@ import { formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
-import { findProbeKey } from '../../../etcd/client/probe-key.js';
+import { withProbeKey } from '../../../etcd/client/probe-key.js';
 import { isCompacted, isDenied, isRevisionGone } from '../../../etcd/client/read-failure.js';
 import { message } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
@@ -23,9 +23,9 @@ export async function checkHistory(
   revision: number,
   probeKey?: Uint8Array,
 ): Promise<readonly PlanCheck[]> {
+  const read = (key: Uint8Array) => client.kv.range({ key, revision, countOnly: true }, { signal });
   try {
-    const key = probeKey ?? (await findProbeKey(client, signal)).key;
-    await client.kv.range({ key, revision, countOnly: true }, { signal });
+    await (probeKey === undefined ? withProbeKey(read) : read(probeKey));
     return [];
   } catch (error) {
     if (!isRevisionGone(error)) {
