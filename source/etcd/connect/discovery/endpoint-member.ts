@@ -44,7 +44,7 @@ export async function findEndpointMember(
   if (ofFiles !== undefined && distributionOf(ofFiles.installation).managedClusters) {
     return ignoreUnreadable(findManaged(host, endpoints, given));
   }
-  if (!(await mayNameInstance(host, ofFiles, endpoints))) {
+  if (!(await mayNameInstance(host, ofFiles, endpoints, given))) {
     return undefined;
   }
   const { describeNamedCluster } = await import('./running/named-cluster.js');
@@ -56,6 +56,7 @@ async function mayNameInstance(
   host: HostFiles,
   ofFiles: HostEtcd | undefined,
   endpoints: readonly string[],
+  { acceptsConnections }: GivenConnection,
 ): Promise<boolean> {
   if ((await listContainers(host)).length > 0) {
     return true;
@@ -64,7 +65,11 @@ async function mayNameInstance(
     return mayHaveLocalPeers(host, ofFiles);
   }
   const programs = endpoints.some((url) => isLocal(findUrlHost(url))) ? await listPrograms(host) : [];
-  return programs.filter((each) => !isTemporary(each.settings.get('data-dir') ?? '', each)).length > 1;
+  if (programs.filter((each) => !isTemporary(each.settings.get('data-dir') ?? '', each)).length <= 1) {
+    return false;
+  }
+  const { mayHavePeerProcess } = await import('./running/peer-processes.js');
+  return mayHavePeerProcess(host, programs, { endpoints, acceptsConnections });
 }
 
 /** Undefined on a host without containers of etcd. */

@@ -11,7 +11,7 @@ import { includesTarget, parseAddresses } from './network.js';
 import { findArrival, isClientPort } from './routes.js';
 import { isAtDefaultAddress, listChoices } from './search.js';
 
-interface GivenEndpoints {
+export interface GivenEndpoints {
   readonly endpoints: readonly string[];
   readonly nowMs: number;
   acceptsConnections(endpoint: string): Promise<boolean>;
