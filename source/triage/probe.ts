@@ -6,6 +6,7 @@ export { readWithQuorum } from './collect/cluster/read-status.js';
 export { addResults, type ProbeFields } from './collect/host/each-installation.js';
 export { addHostReport, type ExaminedStart, type ReadHost } from './collect/host/host-report.js';
 export { createHostProbes, readSqlStore } from './collect/host/probes.js';
+export { skipUnrelatedHost } from './collect/host/related-host.js';
 export { LoadSampler } from './collect/load/load-sampler.js';
 export { type ObservePorts, probeCluster } from './collect/probe-cluster.js';
 export { type Probe, probes } from './collect/probe-list.js';

@@ -9,6 +9,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { UnknownPastError } from '../../keyspace/history/log/past-errors.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { createKeysCommand } from '../../messages/typed-command.js';
+import { type ReadHost, skipUnrelatedHost } from '../../triage/probe.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { parseKeyOperand } from '../shared/key-range.js';
@@ -97,6 +98,18 @@ async function readKeyAt(
   return { value: past.value, lease: past.lease };
 }
 
+const hostAgeMaxMs = 2_000;
+
+/**
+ * Reads this host's configuration while the plan waits for the cluster. A step that follows at once uses the same
+ * reading, and measures the disks again.
+ */
+function readAhead(read: ReadHost, nowMs: () => number): ReadHost {
+  const [startMs, reading] = [nowMs(), read()];
+  reading.catch(() => undefined);
+  return (host) => (host === undefined && nowMs() - startMs < hostAgeMaxMs ? reading : read(host));
+}
+
 async function planAndRunWrite(
   client: EtcdClient,
   request: WriteRequest,
@@ -105,10 +118,11 @@ async function planAndRunWrite(
 ): Promise<number> {
   const { io } = invocation;
   const ports = { client, signal: io.signal, nowMs: io.now };
+  const readHost = target.readHost && readAhead(skipUnrelatedHost(target.readHost), io.now);
   const planned = await prepareWrite(ports, request, target.contextName);
   switch (planned.kind) {
     case 'plan':
-      return confirmAndRunPlan(client, planned, target, invocation);
+      return confirmAndRunPlan(client, planned, { ...target, ...(readHost && { readHost }) }, invocation);
     case 'refused': {
       if (planned.isNeedless) {
         return confirmAndRunPlan(client, { kind: 'needless', reason: planned.reason }, target, invocation);

@@ -4,7 +4,7 @@ import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js'
 import { isRunning } from '../../triage/evidence/cluster/responding-members.js';
 import { formatFacts } from '../../triage/evidence/facts.js';
 import { omitOtherSides } from '../../triage/evidence/split-brain/sides.js';
-import { MetricsReader, probeCluster, type ReadHost } from '../../triage/probe.js';
+import { MetricsReader, probeCluster, type ReadHost, skipUnrelatedHost } from '../../triage/probe.js';
 import { LocalEvidence } from '../../triage/probe-backups.js';
 import { listStatusColumns, memberJson, statusRow } from '../../triage/report/member-status.js';
 import {
@@ -52,7 +52,12 @@ export async function showStatus(
   { flags, io }: Invocation,
   readHost: ReadHost | undefined,
 ): Promise<number> {
-  const ports = { client, readHost, signal: io.signal, nowMs: io.now };
+  const ports = {
+    client,
+    readHost: readHost && skipUnrelatedHost(readHost),
+    signal: io.signal,
+    nowMs: io.now,
+  };
   const withHost = await probeCluster(ports, undefined, { split: 'always' });
   const recalled =
     readHost === undefined

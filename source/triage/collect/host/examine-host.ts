@@ -2,7 +2,6 @@
 
 import { findRescuedRevision } from '../../../../node-core/formats/membership/rescued-cluster.js';
 import { parseVersion } from '../../../../node-core/shared/etcd-version.js';
-import { plainUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { readClusterBeforeRescue } from '../../../etcd/files/kept-data.js';
@@ -27,6 +26,7 @@ import { explainFullDisks, readDisks } from '../disk/data-disk.js';
 import { findHungDisk } from '../disk/hung-disk.js';
 import { addResults, type ProbeFields, probeEachInstallation } from './each-installation.js';
 import { type ExaminedHost, needsDataExamination } from './host-report.js';
+import { findMemberAtClientUrl } from './related-host.js';
 
 export interface ExaminationPorts {
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -194,11 +194,7 @@ async function identifyLoopbackMember(
   if (etcd === undefined || findMemberOnHost(evidence) !== undefined) {
     return undefined;
   }
-  const toAddress = (url: string): string => plainUrl(url).replace(/^localhost:/u, '127.0.0.1:');
-  const member = evidence.members.find(
-    ({ endpoint = '', status }) =>
-      status.known && etcd.clientUrls.map(toAddress).includes(toAddress(endpoint)),
-  );
+  const member = findMemberAtClientUrl(evidence, etcd);
   const ids = member && (await (await import('../../../host/member-data/stored-ids.js')).readIds(host, etcd));
   return ids?.clusterId === evidence.clusterId && ids?.memberId === member?.id ? member?.id : undefined;
 }
