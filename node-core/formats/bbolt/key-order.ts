@@ -1,9 +1,9 @@
 import { blockBytes, pageWithin, startOfBlock } from './block-cache.js';
 import type { Meta } from './format.js';
-import type { Page, VisitEntry } from './page.js';
+import { Page, type VisitEntry } from './page.js';
+import { readPageLength, requireInFile, requireWhole } from './pages.js';
 import type { ReadAt } from './read-at.js';
-import type { FilePart } from './reading.js';
-import { descend, OrderCheck } from './tree.js';
+import { OrderCheck, requireChildren } from './tree.js';
 
 export interface KeyOrderScan {
   readonly source: ReadAt;
@@ -36,22 +36,18 @@ export async function scanInKeyOrder(
   }
 
   async function visitBranch(branch: Page, depth: number): Promise<void> {
-    const reader = readers[depth] ?? new ChildReader(source);
+    requireChildren(branch, depth);
+    const reader = readers[depth] ?? new ChildReader(source, meta);
     readers[depth] = reader;
-    // `descend` refuses a branch without children.
-    for (let index = 0; index < Math.max(1, branch.count); index += 1) {
-      if (index % batchPages === 0) {
-        await reader.loadBlocks(listBlocks(meta, branch, index));
-      }
-      const reading = descend(meta, branch, index, depth);
-      let step = reading.next();
-      while (step.done !== true) {
-        step = reading.next(reader.findLoaded(step.value) ?? (await reader.read(step.value)));
-      }
-      if (step.value.isLeaf) {
-        visitLeaf(step.value);
-      } else {
-        await visitBranch(step.value, depth + 1);
+    for (const ids of listChildren(meta, branch)) {
+      await reader.loadBlocks(ids);
+      for (const id of ids) {
+        const page = reader.findSingle(id) ?? (await reader.readWithOverflow(id));
+        if (page.isLeaf) {
+          visitLeaf(page);
+        } else {
+          await visitBranch(page, depth + 1);
+        }
       }
     }
   }
@@ -59,11 +55,17 @@ export async function scanInKeyOrder(
   return root.isLeaf ? visitLeaf(root) : visitBranch(root, 1);
 }
 
-/** Returns the sorted offsets of the blocks with a batch of children. A child outside the file has no block. */
-function listBlocks({ pageBytes, highWater }: Meta, branch: Page, first: number): readonly number[] {
-  const length = Math.min(batchPages, branch.count - first);
-  const ids = Array.from({ length }, (_, at) => branch.child(first + at)).filter((id) => id < highWater);
-  return [...new Set(ids.map((id) => startOfBlock(id * pageBytes)))].toSorted((one, other) => one - other);
+/** Yields the ids of the children in batches. */
+function* listChildren(meta: Meta, branch: Page): Generator<readonly number[], void> {
+  for (let first = 0; first < branch.count; first += batchPages) {
+    const ids: number[] = [];
+    for (let index = first; index < Math.min(first + batchPages, branch.count); index += 1) {
+      const id = branch.child(index);
+      requireInFile(meta, id);
+      ids.push(id);
+    }
+    yield ids;
+  }
 }
 
 /** Unlike `new Uint8Array`, this touches no memory. A Buffer among the plain arrays would slow down the code for all pages. */
@@ -71,17 +73,21 @@ const createRoom = (bytes: number): Uint8Array => new Uint8Array(Buffer.allocUns
 
 class ChildReader {
   readonly #source: ReadAt;
+  readonly #meta: Meta;
   readonly #blockRoom = createRoom(batchPages * blockBytes);
-  #partRoom = createRoom(0);
+  #overflowRoom = createRoom(0);
   /** By offset. */
   readonly #blocks = new Map<number, Uint8Array>();
 
-  constructor(source: ReadAt) {
+  constructor(source: ReadAt, meta: Meta) {
     this.#source = source;
+    this.#meta = meta;
   }
 
-  /** Replaces the loaded blocks. It reads all at the same time, and adjacent blocks in one read. */
-  async loadBlocks(offsets: readonly number[]): Promise<void> {
+  /** Loads the blocks with these pages. It reads all at the same time, and adjacent blocks in one read. */
+  async loadBlocks(ids: readonly number[]): Promise<void> {
+    const starts = new Set(ids.map((id) => startOfBlock(id * this.#meta.pageBytes)));
+    const offsets = [...starts].toSorted((one, other) => one - other);
     this.#blocks.clear();
     const loadRun = async (first: number, end: number): Promise<void> => {
       const start = offsets[first] ?? 0;
@@ -95,16 +101,26 @@ class ChildReader {
     await Promise.all(firsts.map((first, at) => loadRun(first, firsts[at + 1] ?? offsets.length)));
   }
 
-  findLoaded(part: FilePart): Uint8Array | undefined {
-    const block = part.isPage ? this.#blocks.get(startOfBlock(part.offset)) : undefined;
-    return block && pageWithin(block, part);
+  /** Returns a loaded page, or undefined if it has overflow pages. */
+  findSingle(id: number): Page | undefined {
+    const first = this.#findFirst(id);
+    return readPageLength(this.#meta, id, first) === first.length ? new Page(first, id) : undefined;
   }
 
-  /** Reads a page with its overflow. The bytes are valid until the next call. */
-  read({ offset, length }: FilePart): Promise<Uint8Array> {
-    if (length > this.#partRoom.length) {
-      this.#partRoom = createRoom(length);
+  /** The page is valid until the next call. */
+  async readWithOverflow(id: number): Promise<Page> {
+    const length = readPageLength(this.#meta, id, this.#findFirst(id));
+    if (length > this.#overflowRoom.length) {
+      this.#overflowRoom = createRoom(length);
     }
-    return this.#source.read(offset, length, this.#partRoom);
+    const bytes = await this.#source.read(id * this.#meta.pageBytes, length, this.#overflowRoom);
+    return new Page(requireWhole(id, length, bytes), id);
+  }
+
+  #findFirst(id: number): Uint8Array {
+    const length = this.#meta.pageBytes;
+    const offset = id * length;
+    const block = this.#blocks.get(startOfBlock(offset)) ?? createRoom(0);
+    return requireWhole(id, length, pageWithin(block, { offset, length, isPage: true }));
   }
 }

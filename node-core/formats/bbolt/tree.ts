@@ -177,14 +177,19 @@ export function* readRoot(meta: Meta, root: BucketRoot): PageReading<Page> {
   return typeof root === 'number' ? yield* readTreePage(meta, root) : root;
 }
 
-export function* descend(meta: Meta, branch: Page, index: number, depth: number): PageReading<Page> {
+function* descend(meta: Meta, branch: Page, index: number, depth: number): PageReading<Page> {
+  requireChildren(branch, depth);
+  return yield* readTreePage(meta, branch.child(index));
+}
+
+/** @throws CorruptDatabaseError if a walk must not go below this branch */
+export function requireChildren(branch: Page, depth: number): void {
   if (branch.count === 0) {
     throw new CorruptDatabaseError(branch.id, 'it is a branch without children');
   }
   if (depth > depthMax) {
     throw new CorruptDatabaseError(branch.id, `it is more than ${depthMax} levels deep`);
   }
-  return yield* readTreePage(meta, branch.child(index));
 }
 
 export class OrderCheck {

@@ -23,7 +23,9 @@ export class LivingKeys {
   /** Records that a key was written or deleted. The key is `[start, end)` of the bytes. */
   change(bytes: Uint8Array, start: number, end: number, isAlive: boolean): void {
     if (2 * this.#names >= fullestShare * this.#slots.length) {
-      this.#grow();
+      const old = this.#slots;
+      this.#slots = new Int32Array(2 * old.length);
+      copyNames(old, this.#slots);
     }
     let first = 0x811c_9dc5 | 0;
     let second = 0x9747_b28c | 0;
@@ -47,20 +49,17 @@ export class LivingKeys {
     this.#slots[slot + 1] = second | Number(isAlive);
     this.#count += Number(isAlive) - (before & 1);
   }
+}
 
-  #grow(): void {
-    const old = this.#slots;
-    const slots = new Int32Array(2 * old.length);
-    for (let at = 0; at < old.length; at += 2) {
-      const first = old[at] ?? 0;
-      const second = old[at + 1] ?? 0;
-      if (first !== 0) {
-        const slot = findSlot(slots, first, second & ~1);
-        slots[slot] = first;
-        slots[slot + 1] = second;
-      }
+function copyNames(old: Int32Array, slots: Int32Array): void {
+  for (let at = 0; at < old.length; at += 2) {
+    const first = old[at] ?? 0;
+    const second = old[at + 1] ?? 0;
+    if (first !== 0) {
+      const slot = findSlot(slots, first, second & ~1);
+      slots[slot] = first;
+      slots[slot + 1] = second;
     }
-    this.#slots = slots;
   }
 }
 
