@@ -7,7 +7,6 @@ import { locateOnDevice } from '../../host/containers/volume-device.js';
 import { machineHostFiles } from '../../host/host-files.js';
 import { resolveLinks } from '../../host/resolve-links.js';
 import { message } from '../../messages/message.js';
-import { explainAbsentMounts } from '../../triage/advise.js';
 import { RescueError } from './errors.js';
 import { type DataDirectories, listDirectories } from './swap.js';
 
@@ -27,6 +26,7 @@ export async function requireMountedVolumes(directories: DataDirectories): Promi
         safeText(`${unseen}, because ${absent.place} is a bind mount: use ${onDevice} instead`),
       );
     }
+    const { explainAbsentMounts } = await import('../../triage/advise.js');
     throw new RescueError(
       absent.volume?.type === 'tmpfs'
         ? safeText(`${unseen}, because ${absent.place} is a tmpfs: give the container a volume on a disk`)

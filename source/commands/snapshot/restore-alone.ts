@@ -1,8 +1,9 @@
+import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { sharesUrl } from '../../etcd/connect/members/member-urls.js';
-import { readSnapshotIdentity } from '../../etcd/identity/snapshot-identity.js';
+import { readMembership } from '../../etcd/identity/snapshot-identity.js';
 import { listBumpFlags, usualBump } from '../../etcd/snapshots/revision-bump.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { onExamined } from '../../messages/typed-command.js';
@@ -18,7 +19,9 @@ export async function checkRestoreAlone(
   { file, target: { member }, host, again }: Restore,
   { flags }: Invocation,
 ): Promise<readonly string[]> {
-  const { members = [] } = flags.has('initial-cluster') ? {} : await readSnapshotIdentity(file);
+  const { members = [] } = flags.has('initial-cluster')
+    ? {}
+    : await openDatabase(file.database).then(readMembership);
   // A member that has never started has no name.
   const started = members.filter(({ name }) => name !== '');
   if (started.length < 2) {

@@ -125,7 +125,7 @@ function sampleRun({ entries, last }: Run, compacted: number): Omit<HistorySampl
   return { puts, listings };
 }
 
-async function readMembership(database: Database): Promise<Membership> {
+export async function readMembership(database: Database): Promise<Membership> {
   const read = async (bucket: string) => (await readEntries(await database.findBucket(bucket))).entries;
   return {
     members: (await read('members')).map(({ value }) => decodeMemberJson(Buffer.from(value).toString())),
