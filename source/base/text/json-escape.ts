@@ -1,12 +1,14 @@
 import { forbidden } from './safe-text.js';
 
-/** Valid in JSON, but unsafe on a terminal. JSON text has newlines only in its layout, so they stay. */
-const unsafe = new RegExp(`(?!\\n)(?:${forbidden.source})`, 'gu');
-const plainAscii = /^[\x20-\x7e\n]*$/u;
+const everyForbidden = new RegExp(forbidden, 'gu');
+/** JSON has no raw control character below the space but its layout. A search by Unicode properties is slow, so it skips ASCII. */
+const unusual = /[^\x00-\x7e]+/g;
 
 /** Makes JSON text safe to print on a terminal. It still parses to the same value. */
 export function safeJson(json: string): string {
-  return plainAscii.test(json) ? json : json.replace(unsafe, escapeCodeUnits);
+  // Counting bytes is several times faster than a pattern.
+  const isPlainAscii = Buffer.byteLength(json) === json.length && !json.includes('\x7f');
+  return isPlainAscii ? json : json.replace(unusual, (run) => run.replace(everyForbidden, escapeCodeUnits));
 }
 
 /** Writes each UTF-16 code unit as `\uXXXX`: JSON needs two escapes for a character outside the basic plane. */

@@ -1,3 +1,5 @@
+import { isUtf8 } from 'node:buffer';
+import { bufferOf } from '../bytes/buffer-of.js';
 import { safeJson } from './json-escape.js';
 import { hexLease } from './quantities.js';
 
@@ -10,15 +12,17 @@ export function jsonText(value: Json, indent = 2): string {
   return safeJson(JSON.stringify(value, undefined, indent));
 }
 
-const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+/** Returns the text of valid UTF-8, and undefined for other bytes. */
+export function decodeUtf8(bytes: Uint8Array): string | undefined {
+  const text = bufferOf(bytes).toString();
+  // Each malformed sequence becomes U+FFFD.
+  return !text.includes('\ufffd') || isUtf8(bytes) ? text : undefined;
+}
 
 /** `{name: text}` for valid UTF-8, else `{nameBase64: base64}`. */
 export function bytesField(name: string, bytes: Uint8Array): { readonly [field: string]: string } {
-  try {
-    return { [name]: strictUtf8.decode(bytes) };
-  } catch {
-    return { [`${name}Base64`]: Buffer.from(bytes).toString('base64') };
-  }
+  const text = decodeUtf8(bytes);
+  return text === undefined ? { [`${name}Base64`]: bufferOf(bytes).toString('base64') } : { [name]: text };
 }
 
 /** The lease of a key, as etcdctl prints lease ids; absent when there is none. */

@@ -177,7 +177,7 @@ export function isRegistryKey(key: string, value?: Uint8Array): boolean {
  * so a key that merely looks like a Secret's key is hidden too.
  */
 export function isSecretKey(key: string): boolean {
-  return key.split('/').slice(0, -1).includes('secrets');
+  return key.startsWith('secrets/') || key.includes('/secrets/');
 }
 
 /** True for a key by which an API server shows that it runs. It writes it every 10 s, with a new lease. */
