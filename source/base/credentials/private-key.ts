@@ -10,6 +10,9 @@ const pemKey = /-----BEGIN [A-Z\d ]{0,20}PRIVATE KEY(?: BLOCK)?-----.{0,300}?[A-
 /** `PRIVATE KEY-----` in base64, at each of the three offsets. */
 export const base64Marks = ['UFJJVkFURSBLRVktLS0t', 'BSSVZBVEUgS0VZLS0tLS', 'QUklWQVRFIEtFWS0tLS0t'];
 
+/** Every value with a private key contains one of these texts. */
+export const privateKeyMarks = [mark, ...base64Marks];
+
 export function hasPrivateKey(value: string | Uint8Array): boolean {
   const content = typeof value === 'string' ? value : bufferOf(value);
   if (base64Marks.some((each) => content.includes(each))) {

@@ -8,11 +8,18 @@ import { describeDiscontinuity } from '../../etcd/client/continuity/discontinuit
 import { EtcdError } from '../../etcd/client/errors.js';
 import { admitWatch } from '../../keyspace/history/replay/plan-replay.js';
 import { findReachedRevision } from '../../keyspace/history/replay-revisions.js';
-import { changeJson } from '../../keyspace/watch/change-json.js';
-import { explainUnreadChange, judgeEntry, type WatchFilter } from '../../keyspace/watch/filter.js';
+import { formatChangeLines } from '../../keyspace/watch/change-json.js';
+import {
+  explainUnreadChange,
+  isFiltering,
+  judgeEntry,
+  type WatchFilter,
+} from '../../keyspace/watch/filter.js';
 import { readChange } from '../../keyspace/watch/incremental-filter.js';
 import type { LoggedChange } from '../../keyspace/watch/log-entry.js';
 import { markReplayed, toLoggedChange } from '../../keyspace/watch/logged-change.js';
+import { notePlainChanges } from '../../keyspace/watch/plain-changes.js';
+import { formatPlainCreations } from '../../keyspace/watch/plain-creations.js';
 import { noiseRules } from '../../kubernetes/codec/noise-rules.js';
 import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import { message } from '../../messages/message.js';
@@ -298,6 +305,8 @@ const decodedBehindMax = 20_000;
 /** All but the refusal, which ends the command. */
 type PrintedMessage = Exclude<WatchMessage, { kind: 'refused' }>;
 
+type EventsMessage = Extract<WatchMessage, { kind: 'events' }>;
+
 /** One run of the command. Keeps count of the printed events, and of the revision to resume from. */
 class Tail {
   readonly #invocation: Invocation;
@@ -440,22 +449,51 @@ class Tail {
       isDecoded: this.#isDecoded,
       withPrevious: flags.has('prev-kv'),
     };
-    return this.#options.printer.printRecords(
-      (await this.#addTimes(await this.#selectChanges(message))).map((change) => ({
-        json: () => changeJson(change, view),
-        text: () => eventLine(change, view),
-      })),
-    );
+    return this.#options.printer.printLines({
+      json: async () =>
+        (await this.#formatPlainCreations(message)) ??
+        formatChangeLines(await this.#readChanges(message), view),
+      text: async () => (await this.#readChanges(message)).map((change) => eventLine(change, view)).join(''),
+    });
+  }
+
+  /** The fast path of a replay. Returns undefined unless all events are printed, and none has a time. */
+  async #formatPlainCreations(message: EventsMessage): Promise<Uint8Array | undefined> {
+    const { events, revision, receivedMs, writtenAfterMs } = message;
+    const { filter, select } = this.#options;
+    const isComplete = select === undefined && !isFiltering(filter) && events.length <= this.#left;
+    if (!isComplete || revision > this.#replayedTo || writtenAfterMs !== undefined) {
+      return undefined;
+    }
+    const times = await this.#dateRevisions([events[0]?.kv?.modRevision ?? revision, revision]);
+    const lines = times.some((time) => time !== undefined)
+      ? undefined
+      : formatPlainCreations(events, receivedMs);
+    this.#left -= lines === undefined ? 0 : events.length;
+    return lines;
+  }
+
+  async #readChanges(message: EventsMessage): Promise<readonly LoggedChange[]> {
+    const changes = await this.#addTimes(await this.#selectChanges(message));
+    notePlainChanges(changes);
+    return changes;
   }
 
   /** Past changes that come from etcd arrive without a time. They keep none during an outage, which the watch outlasts. */
-  async #addTimes(changes: readonly LoggedChange[]): Promise<readonly LoggedChange[]> {
-    const undated = changes.filter(({ isReplayed, writtenAfterMs }) => isReplayed && !writtenAfterMs);
-    const times = await this.#past.times
-      .dateRevisions(undated.map(({ revision }) => revision))
+  #dateRevisions(revisions: readonly number[]): Promise<readonly (number | undefined)[]> {
+    return this.#past.times
+      .dateRevisions(revisions)
       .catch((error: unknown) =>
         error instanceof EtcdError && error.kind !== 'cancelled' ? [] : Promise.reject(error),
       );
+  }
+
+  async #addTimes(changes: readonly LoggedChange[]): Promise<readonly LoggedChange[]> {
+    const undated = changes.filter(({ isReplayed, writtenAfterMs }) => isReplayed && !writtenAfterMs);
+    const times = await this.#dateRevisions(undated.map(({ revision }) => revision));
+    if (times.every((time) => time === undefined)) {
+      return changes;
+    }
     const dated = new Map(undated.map((change, index) => [change, markReplayed(change, times[index])]));
     return changes.map((change) => dated.get(change) ?? change);
   }
@@ -464,7 +502,7 @@ class Tail {
     events,
     receivedMs,
     writtenAfterMs,
-  }: Extract<PrintedMessage, { kind: 'events' }>): Promise<readonly LoggedChange[]> {
+  }: EventsMessage): Promise<readonly LoggedChange[]> {
     const { select } = this.#options;
     const shown: LoggedChange[] = [];
     for (const event of events) {

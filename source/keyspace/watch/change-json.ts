@@ -1,5 +1,7 @@
+import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { toBytes } from '../../base/bytes/byte-string.js';
-import { bytesField, type Json, leaseField, versionFields } from '../../base/text/json-output.js';
+import { safeJson } from '../../base/text/json-escape.js';
+import { decodeUtf8, type Json, leaseField } from '../../base/text/json-output.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { registryKey } from '../../kubernetes/codec/registry-key.js';
 import { findIdentifyingValue } from './changed-object.js';
@@ -7,6 +9,27 @@ import { describeChange } from './describe-change.js';
 import { findWriterOfChange } from './incremental-filter.js';
 import type { KeyFacts, LoggedChange, LoggedMark } from './log-entry.js';
 import { holdsSecrets } from './secrets.js';
+
+/**
+ * A change is joined from texts, because objects for `JSON.stringify` take most of the time of a replay. This returns an
+ * optional field with the comma before it.
+ */
+const field = (name: string, value: Json | undefined): string =>
+  value === undefined ? '' : `,"${name}":${JSON.stringify(value)}`;
+
+/** The write-ahead log does not show every number, and has 0 for the others. */
+const numberField = (name: string, value: number): string => (value === 0 ? '' : `,"${name}":${value}`);
+
+/** The text form of `bytesField`. */
+function formatBytes(name: string, bytes: Uint8Array): string {
+  const text = decodeUtf8(bytes);
+  return text === undefined
+    ? `"${name}Base64":"${bufferOf(bytes).toString('base64')}"`
+    : `"${name}":${JSON.stringify(text)}`;
+}
+
+/** Printable ASCII without a quote or a backslash. Such a key needs no decoding and no escapes. */
+const simpleKey = /^[ !#-[\]-~]*$/;
 
 interface ValueOf {
   readonly facts: KeyFacts | undefined;
@@ -16,55 +39,54 @@ interface ValueOf {
 }
 
 /** The stored bytes, or the reason that it is left out: it is secret, or was too large to keep. */
-function valueFields({ value, size }: ValueOf, isMasked: boolean): { readonly [name: string]: Json } {
+function valueFields({ value, size }: ValueOf, isMasked: boolean): string {
   if (value !== undefined && !isMasked) {
-    return bytesField('value', storedBytesOf(value));
+    return `,${formatBytes('value', storedBytesOf(value))}`;
   }
-  const bytes = size ?? value?.length;
-  return {
-    ...(isMasked ? { masked: true } : { omitted: true }),
-    ...(bytes === undefined ? {} : { valueBytes: bytes }),
-  };
+  return field(isMasked ? 'masked' : 'omitted', true) + field('valueBytes', size ?? value?.length);
 }
 
-function keyValue(key: Uint8Array, of: ValueOf, isMasked: boolean): Json {
-  const { facts } = of;
-  return {
-    ...bytesField('key', key),
-    ...(facts && { ...versionFields(facts), ...leaseField(facts.lease) }),
-    ...valueFields(of, isMasked),
-  };
-}
+export const factFields = ({ createRevision, modRevision, version, lease }: KeyFacts): string =>
+  numberField('createRevision', createRevision) +
+  numberField('modRevision', modRevision) +
+  numberField('version', version) +
+  field('lease', leaseField(lease).lease);
+
+const keyValue = (keyField: string, of: ValueOf, isMasked: boolean): string =>
+  `{${keyField}${of.facts === undefined ? '' : factFields(of.facts)}${valueFields(of, isMasked)}}`;
 
 /** The Kubernetes object that the key belongs to; no such fields for other keys. */
-function objectFields(change: LoggedChange): { readonly [name: string]: Json } {
-  const { key, noise, isReplayed, writtenAfterMs } = change;
-  const object = registryKey(Buffer.from(key, 'latin1').toString(), findIdentifyingValue(change));
-  return {
-    ...(object === undefined
-      ? {}
-      : {
-          resource: object.resource,
-          ...(object.namespace === undefined ? {} : { namespace: object.namespace }),
-          name: object.name,
-        }),
-    ...(change.notes.isBypass ? { bypassUser: change.notes.writer ?? '' } : {}),
-    ...(change.hasLeft ? { leftSelection: true } : {}),
-    ...(noise === undefined ? {} : { noise }),
-    ...(isReplayed === true ? { replayed: true } : {}),
-    ...(writtenAfterMs === undefined ? {} : { writtenAfter: new Date(writtenAfterMs).toISOString() }),
+function objectFields(change: LoggedChange, key: string): string {
+  const object = registryKey(key, change.notes.isPlain ? undefined : findIdentifyingValue(change));
+  return object === undefined
+    ? ''
+    : field('resource', object.resource) + field('namespace', object.namespace) + field('name', object.name);
+}
+
+const circumstanceFields = ({ notes, hasLeft, noise, isReplayed, writtenAfterMs }: LoggedChange): string =>
+  (notes.isBypass ? field('bypassUser', notes.writer ?? '') : '') +
+  field('leftSelection', hasLeft) +
+  field('noise', noise) +
+  (isReplayed ? ',"replayed":true' : '') +
+  (writtenAfterMs === undefined ? '' : `,"writtenAfter":"${formatWriteTime(writtenAfterMs)}"`);
+
+/** The change in words, and who made it. */
+const decodedFields = (change: LoggedChange): string =>
+  field('changes', describeChange(change)?.parts) + field('writer', findWriterOfChange(change) || undefined);
+
+/** Neighbouring changes have the same time, so its text is kept. */
+function createTimeFormat(): (ms: number) => string {
+  let last = { ms: Number.NaN, text: '' };
+  return (ms) => {
+    if (ms !== last.ms) {
+      last = { ms, text: new Date(ms).toISOString() };
+    }
+    return last.text;
   };
 }
 
-/** The change in words, and who made it. */
-function decodedFields(change: LoggedChange): { readonly [name: string]: Json } {
-  const words = describeChange(change)?.parts;
-  const writer = findWriterOfChange(change);
-  return {
-    ...(words === undefined ? {} : { changes: words }),
-    ...(writer === '' ? {} : { writer }),
-  };
-}
+const formatReceiveTime = createTimeFormat();
+const formatWriteTime = createTimeFormat();
 
 export interface ChangeJsonOptions {
   readonly showsSecrets: boolean;
@@ -73,32 +95,34 @@ export interface ChangeJsonOptions {
 }
 
 /**
- * Formats one change as JSON. In place of a value, `masked` marks a Secret or a private key, and `omitted` a value that the log
+ * Formats changes as JSON Lines. In place of a value, `masked` marks a Secret or a private key, and `omitted` a value that the log
  * did not keep.
  */
-export function changeJson(change: LoggedChange, { showsSecrets, isDecoded }: ChangeJsonOptions): Json {
-  const key = toBytes(change.key);
+export function formatChangeLines(changes: readonly LoggedChange[], options: ChangeJsonOptions): string {
+  let lines = '';
+  for (const change of changes) {
+    lines += formatChange(change, options);
+  }
+  return safeJson(lines);
+}
+
+function formatChange(change: LoggedChange, { showsSecrets, isDecoded }: ChangeJsonOptions): string {
+  const { key, was, before } = change;
+  const isSimple = simpleKey.test(key);
+  const keyField = isSimple ? `"key":"${key}"` : formatBytes('key', toBytes(key));
   const isMasked = !showsSecrets && holdsSecrets(change);
-  const time = new Date(change.atMs).toISOString();
-  const was: ValueOf = {
-    facts: change.was,
-    value: change.before,
-    size: change.before && storedBytesOf(change.before).length,
-  };
-  const previous = change.was === undefined ? {} : { previous: keyValue(key, was, isMasked) };
-  const decoded = { ...objectFields(change), ...(isDecoded ? decodedFields(change) : {}) };
+  const time = formatReceiveTime(change.atMs);
+  const details =
+    objectFields(change, isSimple ? key : Buffer.from(key, 'latin1').toString()) +
+    circumstanceFields(change) +
+    (isDecoded ? decodedFields(change) : '');
+  const old: ValueOf = { facts: was, value: before, size: before && storedBytesOf(before).length };
+  const previous = was === undefined ? '' : `,"previous":${keyValue(keyField, old, isMasked)}`;
   if (change.type === 'deleted') {
-    return {
-      type: 'delete',
-      time,
-      ...bytesField('key', key),
-      modRevision: change.revision,
-      ...decoded,
-      ...previous,
-    };
+    return `{"type":"delete","time":"${time}",${keyField},"modRevision":${change.revision}${details}${previous}}\n`;
   }
   const now: ValueOf = { facts: change.now, value: change.after, size: change.size };
-  return { type: 'put', time, ...decoded, kv: keyValue(key, now, isMasked), ...previous };
+  return `{"type":"put","time":"${time}"${details},"kv":${keyValue(keyField, now, isMasked)}${previous}}\n`;
 }
 
 /** Formats an event of the watch itself as JSON, such as an interruption. */

@@ -102,7 +102,7 @@ function describeEndOfLease({ was }: LoggedChange, before: KubeValue | undefined
 }
 
 function describeDeletion(change: LoggedChange, censor: Censor): ChangeWords | undefined {
-  const [before] = decodeSides(change, censor);
+  const [before] = change.notes.isPlain ? [] : decodeSides(change, censor);
   const end = describeEndOfLease(change, before);
   if (
     before?.kind !== 'object' ||
@@ -158,6 +158,9 @@ function describeFormatted(change: LoggedChange, censor: Censor): ChangeWords | 
   return diff.formats === undefined ? undefined : toChangeWords([describeDiff(diff)]);
 }
 
+const involvesPrivateKey = ({ before, after, notes }: LoggedChange): boolean =>
+  !notes.isPlain && (holdsPrivateKey(before) || holdsPrivateKey(after));
+
 function describeWrite(change: LoggedChange, censor: Censor): ChangeWords | undefined {
   const [before, after] = decodeSides(change, censor);
   if (isPossiblySecret(change, after)) {
@@ -171,7 +174,7 @@ function describeWrite(change: LoggedChange, censor: Censor): ChangeWords | unde
     return toChangeWords([describeReencryption(change.before, change.after) ?? describeRewrite(change)]);
   }
   const isOfSecret = after?.kind === 'object' && isSecret(after);
-  if (!isOfSecret && (holdsPrivateKey(change.before) || holdsPrivateKey(change.after))) {
+  if (!isOfSecret && involvesPrivateKey(change)) {
     return toChangeWords(['holds a private key, masked']);
   }
   const isHidden = after?.kind === 'json' && isSecretKind(textAt(after.tree, 'kind'));
@@ -206,11 +209,14 @@ const addBypass = ({ notes }: LoggedChange, words: ChangeWords | undefined): Cha
       }
     : words;
 
-const describe = (change: LoggedChange, censor: Censor): ChangeWords | undefined =>
-  addBypass(
-    change,
-    change.type === 'deleted' ? describeDeletion(change, censor) : describeWrite(change, censor),
-  );
+function describe(change: LoggedChange, censor: Censor): ChangeWords | undefined {
+  if (change.type === 'deleted') {
+    return addBypass(change, describeDeletion(change, censor));
+  }
+  // A plain value is described only by its difference from the previous value.
+  const hasNoWords = change.notes.isPlain && change.before === undefined;
+  return addBypass(change, hasNoWords ? undefined : describeWrite(change, censor));
+}
 
 /**
  * Describes what a change did to its object; undefined if its values are not objects, or were too large to be

@@ -30,7 +30,7 @@ const readCost = 100;
  * Returns who wrote a change; empty if that is not known. The writer is looked up once, when first needed.
  */
 export function findWriterOfChange(change: LoggedChange): string {
-  change.notes.writer ??= findStoredWriter(change);
+  change.notes.writer ??= change.notes.isPlain ? '' : findStoredWriter(change);
   return change.notes.writer;
 }
 

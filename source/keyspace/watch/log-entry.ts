@@ -28,6 +28,8 @@ export interface ChangeNotes {
   writer?: string;
   /** Set if the WAL shows that the change bypassed the API server. `writer` is then the client's name. */
   isBypass?: true;
+  /** Set if neither value is a Kubernetes object or holds a secret. Only the key can then make the change secret. */
+  isPlain?: true;
   /** `words` is undefined if nothing can be said about the change. */
   described?: { readonly words: ChangeWords | undefined };
   /** The description without credentials. */

@@ -1,4 +1,4 @@
-import { hasPrivateKey } from '../../base/credentials/private-key.js';
+import { hasPrivateKey, privateKeyMarks } from '../../base/credentials/private-key.js';
 import { isCbor } from './cbor.js';
 import { describeValue } from './describe.js';
 import { isKubernetesProtobuf } from './envelope.js';
@@ -12,7 +12,11 @@ import { storedType } from './stored-type.js';
 /** Larger JSON is not parsed, because a key press would wait for it. In bytes. */
 const describedMax = 200_000;
 
-const kindWords = ['"Secret', '"OAuth'].map((text) => Buffer.from(text));
+const kindMarks = ['"Secret', '"OAuth'];
+const kindWords = kindMarks.map((text) => Buffer.from(text));
+
+/** Every secret value contains one of these texts, unless it is a Kubernetes object or `mayBeWrapped`. */
+export const secretMarks = [...kindMarks, ...privateKeyMarks];
 
 /** True when a value is a Secret, or is JSON that has one in it. */
 function holdsSecret(value: Uint8Array): boolean {
@@ -45,11 +49,13 @@ function isSecretObject(value: Uint8Array): boolean {
   return described.kind !== 'malformed';
 }
 
+const isAscii = (byte = 0x20): boolean => byte > 0 && byte < 0x80;
+
 /** Compression and UTF-16 hide a secret from a search in the bytes. Neither begins with two ASCII characters. */
-function unwrapText(value: Uint8Array): string | undefined {
-  const isAscii = (byte = 0x20): boolean => byte > 0 && byte < 0x80;
-  return isAscii(value[0]) && isAscii(value[1]) ? undefined : recognizeValue(value)?.text;
-}
+export const mayBeWrapped = (value: Uint8Array): boolean => !isAscii(value[0]) || !isAscii(value[1]);
+
+const unwrapText = (value: Uint8Array): string | undefined =>
+  mayBeWrapped(value) ? recognizeValue(value)?.text : undefined;
 
 /** True when a value has a PEM private key anywhere in it. */
 export function holdsPrivateKey(value: Uint8Array | undefined): boolean {

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { jsonText } from '../../../source/base/text/json-output.js';
 import { rowText, rowWidth } from '../../../source/base/text/rows.js';
 import { eventLine } from '../../../source/commands/watch/event-line.js';
 import { changeLines, changeTitle } from '../../../source/inspector/watch/view/change-dialog.js';
-import { changeJson } from '../../../source/keyspace/watch/change-json.js';
+import { formatChangeLines } from '../../../source/keyspace/watch/change-json.js';
 import { findWriterOfChange } from '../../../source/keyspace/watch/incremental-filter.js';
 import type { LoggedChange } from '../../../source/keyspace/watch/log-entry.js';
 import { changeRow } from '../../../source/keyspace/watch/rows/change-row.js';
@@ -101,7 +100,7 @@ function assertHarmless(changed: LoggedChange, what: string, widths: readonly nu
   }
   assert.doesNotMatch(eventLine(changed, { isDecoded: true }).slice(0, -1), obeyed, what);
   assert.doesNotMatch(
-    jsonText(changeJson(changed, { showsSecrets: true, isDecoded: true }), 0),
+    formatChangeLines([changed], { showsSecrets: true, isDecoded: true }).slice(0, -1),
     obeyed,
     what,
   );
@@ -161,7 +160,7 @@ describe('hostile changes', () => {
         isRevealed: false,
       } as const;
       const shown = [changeRow(changed, 118), ...changeLines(dialog, { columns: 98, rows: 20 })].map(rowText);
-      const told = jsonText(changeJson(changed, { showsSecrets: false, isDecoded: true }), 0);
+      const told = formatChangeLines([changed], { showsSecrets: false, isDecoded: true });
       assert.doesNotMatch(
         `${shown.join('\n')}${told}${eventLine(changed, { isDecoded: true })}`,
         /hunter|aHVudGVy/,

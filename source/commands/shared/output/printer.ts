@@ -26,6 +26,13 @@ export interface Result {
   readonly notes?: () => Text | Promise<Text>;
 }
 
+/** The views of many records of a stream, for a command that formats them together. Only the printed view is built. */
+interface Lines {
+  /** JSON Lines with the escapes of `safeJson`. */
+  readonly json: () => Promise<string | Uint8Array>;
+  readonly text: () => Promise<string>;
+}
+
 /** The views of a list that is printed while it is read. In JSON it is `{…head, "name": [items], …tail}`. */
 export interface List<Item> {
   readonly name: string;
@@ -66,6 +73,7 @@ export interface Printer {
   print(result: Result): Promise<void>;
   /** Prints records of an open-ended stream, in one write. In JSON each is a line. */
   printRecords(records: readonly Omit<Result, 'table' | 'yaml'>[]): Promise<void>;
+  printLines(lines: Lines): Promise<void>;
   beginList<Item>(list: List<Item>): Promise<ListPrinter<Item>>;
   formatManifests(manifests: Manifests): readonly string[];
   /** Writes to stderr, unless a program reads the output. */
@@ -93,6 +101,10 @@ class SimplePrinter implements Printer {
         await this.hint(await notes());
       }
     }
+  }
+
+  async printLines({ text }: Lines): Promise<void> {
+    await write(this.io.stdout, await text());
   }
 
   async beginList<Item>({ text }: List<Item>): Promise<ListPrinter<Item>> {
@@ -185,6 +197,10 @@ class JsonPrinter implements Printer {
 
   printRecords(records: readonly Result[]): Promise<void> {
     return write(this.#stdout, records.map(({ json }) => `${jsonText(json(), 0)}\n`).join(''));
+  }
+
+  async printLines({ json }: Lines): Promise<void> {
+    await writeExact(this.#stdout, await json());
   }
 
   async beginList<Item>({ name, head, json }: List<Item>): Promise<ListPrinter<Item>> {

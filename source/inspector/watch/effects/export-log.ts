@@ -6,7 +6,7 @@ import { jsonText } from '../../../base/text/json-output.js';
 import { clockTime, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { writeUserText } from '../../../etcd/files/user-file.js';
-import { changeJson, markJson } from '../../../keyspace/watch/change-json.js';
+import { formatChangeLines, markJson } from '../../../keyspace/watch/change-json.js';
 import type { LogEntry, LoggedChange } from '../../../keyspace/watch/log-entry.js';
 import { isInScope } from '../../../keyspace/watch/pod-scope.js';
 import { holdsSecrets } from '../../../keyspace/watch/secrets.js';
@@ -23,7 +23,9 @@ const isDecrypted = ({ before, after }: LoggedChange): boolean =>
   [before, after].some((value) => value !== undefined && findStoredForm(value) !== undefined);
 
 const formatEntry = (entry: LogEntry): string =>
-  `${jsonText(entry.kind === 'change' ? changeJson(entry, { showsSecrets: false, isDecoded: !isDecrypted(entry) }) : markJson(entry), 0)}\n`;
+  entry.kind === 'change'
+    ? formatChangeLines([entry], { showsSecrets: false, isDecoded: !isDecrypted(entry) })
+    : `${jsonText(markJson(entry), 0)}\n`;
 
 /** Says what was written to the file, and what was left out. */
 function describeExport(file: string, entries: readonly LogEntry[], hidden: number): string {
