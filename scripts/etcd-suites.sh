@@ -16,7 +16,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 suite=${1:?common or e2e} pattern=${2:-.}
-release=v3.6.16
+release=v3.6.18
 root=$PWD
 home=$root/.cache/etcd-suites
 

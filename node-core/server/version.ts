@@ -4,7 +4,7 @@
  * `--experimental-…` flags, and has no metrics of the durations of requests and of the watch loop.
  * test/conformance/differential/version-differences.ts has the other differences.
  */
-export const etcdVersion = '3.6.16';
+export const etcdVersion = '3.6.18';
 
 /** The cluster version of such members, which has no patch level. */
 export const etcdClusterVersion = '3.6.0';

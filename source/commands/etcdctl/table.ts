@@ -280,7 +280,7 @@ export const etcdctlTable: CommandTable = {
     {
       name: 'version',
       summary: 'print the version of etcdctl whose behaviour this has',
-      run: ({ io }) => writeText(io.stdout, 'etcdctl version: 3.6.16\nAPI version: 3.6\n'),
+      run: ({ io }) => writeText(io.stdout, 'etcdctl version: 3.6.18\nAPI version: 3.6\n'),
     },
   ],
 };

@@ -76,7 +76,7 @@ export const etcdutlTable: CommandTable = {
     {
       name: 'version',
       summary: 'print the version of etcdutl whose behaviour this has',
-      run: ({ io }) => writeText(io.stdout, 'etcdutl version: 3.6.16\nAPI version: 3.6\n'),
+      run: ({ io }) => writeText(io.stdout, 'etcdutl version: 3.6.18\nAPI version: 3.6\n'),
     },
   ],
 };

@@ -14,7 +14,7 @@ interface Difference {
 }
 
 /**
- * Known differences between other versions of etcd and 3.6.16. node-core responds like 3.6.16. All other
+ * Known differences between other versions of etcd and 3.6.18. node-core responds like 3.6.18. All other
  * responses must be equal.
  */
 const differences: readonly Difference[] = [
