@@ -118,10 +118,11 @@ async function outlineCommands() {
 
 /** Returns the text of each part by its name, and esbuild's metafiles. */
 async function buildParts() {
-  const [outlines, bcryptWorker, indexWorker, valueWorker, historyWorker] = await Promise.all([
+  const [outlines, bcryptWorker, indexWorker, checkWorker, valueWorker, historyWorker] = await Promise.all([
     outlineCommands(),
     buildThread('node-core/storage/auth/bcrypt-worker.ts'),
     buildThread('node-core/offline/open/index-worker.ts'),
+    buildThread('node-core/offline/restore/check-worker.ts'),
     buildThread('source/inspector/value/effects/worker.ts'),
     // It has the auth store for its permissions, and never starts the thread of that store.
     buildThread('node-core/offline/history/thread/worker.ts', {
@@ -135,6 +136,7 @@ async function buildParts() {
       __ETCDSCOPE_COMMAND_OUTLINES__: JSON.stringify(outlines),
       __ETCDSCOPE_BCRYPT_WORKER__: JSON.stringify(bcryptWorker.outputFiles[0].text),
       __ETCDSCOPE_INDEX_WORKER__: JSON.stringify(indexWorker.outputFiles[0].text),
+      __ETCDSCOPE_CHECK_WORKER__: JSON.stringify(checkWorker.outputFiles[0].text),
       __ETCDSCOPE_VALUE_WORKER__: JSON.stringify(valueWorker.outputFiles[0].text),
       __ETCDSCOPE_HISTORY_WORKER__: JSON.stringify(historyWorker.outputFiles[0].text),
     },
@@ -150,7 +152,7 @@ async function buildParts() {
   });
   return {
     parts: new Map([...(await makeParts(chunks)), factsPart]),
-    metafiles: [bcryptWorker, indexWorker, valueWorker, historyWorker, chunks].map(
+    metafiles: [bcryptWorker, indexWorker, checkWorker, valueWorker, historyWorker, chunks].map(
       ({ metafile }) => metafile,
     ),
   };

@@ -16,8 +16,13 @@ export interface CopyOptions {
 /**
  * Copies a snapshot's database into an empty file. It reads the next chunk while it hashes and writes the
  * current chunk.
+ * @returns the SHA-256 of the copy, if it was checked
  */
-export async function copyDatabase(source: ReadAt, file: DiskFile, options: CopyOptions): Promise<void> {
+export async function copyDatabase(
+  source: ReadAt,
+  file: DiskFile,
+  options: CopyOptions,
+): Promise<Buffer | undefined> {
   const { signal, onProgress, checkHash } = options;
   const hash = checkHash === undefined ? undefined : createHash('sha256');
   // Two buffers are used in turn, because allocating one for each chunk would cost more than the copy.
@@ -36,7 +41,9 @@ export async function copyDatabase(source: ReadAt, file: DiskFile, options: Copy
     onProgress(offset + chunk.length);
   }
   await next;
-  if (hash !== undefined) {
-    checkHash?.(hash.digest());
+  const sha256 = hash?.digest();
+  if (sha256 !== undefined) {
+    checkHash?.(sha256);
   }
+  return sha256;
 }

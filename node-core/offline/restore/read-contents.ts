@@ -23,7 +23,7 @@ export interface Contents {
 
 export interface ReadOptions {
   readonly signal: AbortSignal;
-  /** The number of keys, if the caller has written the changes itself. Only the last change is read then. */
+  /** The number of keys, if the caller has written or checked the changes itself. Only the last change is read then. */
   readonly knownKeys?: number | undefined;
   /** Called with the number of entries read so far. */
   readonly onProgress: (entries: number) => void;

@@ -20,6 +20,7 @@ import type { FoundingCluster } from '../../storage/membership/founding-cluster.
 import { formatId } from '../../storage/membership/member-id.js';
 import { type Claim, claimDirectory, undoAfterKill } from './claim-directory.js';
 import { copyDatabase } from './copy-database.js';
+import type { SoundSnapshot } from './early-check.js';
 import { RestoreError } from './errors.js';
 import { type Contents, readContents } from './read-contents.js';
 
@@ -36,6 +37,8 @@ export interface RestoreOptions {
   readonly checkHash?: ((sha256: Uint8Array) => void) | undefined;
   /** The file of `database`, on the disk of the data directory. It is moved there in place of a copy. */
   readonly saved?: SavedDatabase | undefined;
+  /** The result of `checkEarly` for the same snapshot. */
+  readonly earlyCheck?: Promise<SoundSnapshot | undefined> | undefined;
   /** Must not exist, or be empty. */
   readonly dataDirectory: string;
   /**
@@ -164,17 +167,14 @@ async function makeDatabase(path: string, place: SnapshotPlace, options: Restore
   }
   const file = await disk.open(path, saved === undefined ? 'create' : 'read-write');
   try {
-    if (saved === undefined) {
-      const onBytes = (bytes: number) => onProgress({ step: 'copying', bytes });
-      await copyDatabase(database, file, { signal, checkHash, onProgress: onBytes });
-    }
-    const onEntries = (entries: number) => onProgress({ step: 'reading', entries });
+    const onBytes = (bytes: number) => onProgress({ step: 'copying', bytes });
+    const sha256 =
+      saved === undefined
+        ? await copyDatabase(database, file, { signal, checkHash, onProgress: onBytes })
+        : undefined;
     const copy = await openDatabase(await readFromFile(file), 'scan');
     // The disk writes the copy while the CPU checks it.
-    const [contents] = await Promise.all([
-      readContents(copy, { signal, onProgress: onEntries, knownKeys: saved?.keys }),
-      file.sync(),
-    ]);
+    const [contents] = await awaitAll(checkCopy(copy, sha256, options), file.sync());
     requireKnownVersion(contents.meta);
     const edits = editsFor(cluster.members, place, contents, bumpRevision);
     const auth = options.withoutAuth === true ? await readAuthTurnedOff(copy) : undefined;
@@ -186,6 +186,21 @@ async function makeDatabase(path: string, place: SnapshotPlace, options: Restore
   } finally {
     await file.close();
   }
+}
+
+/** @param sha256 of the copy, if it was checked */
+async function checkCopy(
+  copy: Database,
+  sha256: Buffer | undefined,
+  { earlyCheck, saved, signal, onProgress }: RestoreOptions,
+): Promise<Contents> {
+  const early = await earlyCheck;
+  const isSameData = early !== undefined && sha256?.equals(early.sha256) === true;
+  return readContents(copy, {
+    signal,
+    onProgress: (entries) => onProgress({ step: 'reading', entries }),
+    knownKeys: isSameData ? early.keys : saved?.keys,
+  });
 }
 
 const authEnabledKey = Buffer.from('authEnabled');

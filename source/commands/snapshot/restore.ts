@@ -10,6 +10,7 @@ import {
   removeKilledRestore,
   requireFreeTarget,
   restoreSnapshot,
+  withEarlyCheck,
 } from '../../etcd/snapshots/restore-snapshot.js';
 import { listBumpFlags } from '../../etcd/snapshots/revision-bump.js';
 import { readSnapshotFacts } from '../../etcd/snapshots/snapshot-facts.js';
@@ -34,10 +35,18 @@ const loadMemberChecks = () => import('./restore-checks.js');
  * `snapshot restore FILE`: creates a data directory that etcd starts with. The flags are etcdutl's.
  * @param again the arguments that run the same command again
  */
-export async function runRestore(
+export function runRestore(invocation: Invocation, path: string, again: readonly string[]): Promise<number> {
+  if (invocation.flags.has('skip-hash-check')) {
+    return restore(invocation, path, again, undefined);
+  }
+  return withEarlyCheck(path, invocation.io.signal, (check) => restore(invocation, path, again, check));
+}
+
+async function restore(
   invocation: Invocation,
   path: string,
   again: readonly string[],
+  earlyCheck: RestoreTarget['earlyCheck'],
 ): Promise<number> {
   const { io, flags } = invocation;
   const host = await findRestoreHost(invocation);
@@ -48,6 +57,7 @@ export async function runRestore(
     dataDirectory: parseTextFlag(flags, 'data-dir') ?? `${member.name}.etcd`,
     walDirectory: parseTextFlag(flags, 'wal-dir'),
     skipsHashCheck: flags.has('skip-hash-check'),
+    earlyCheck,
     host: host.host,
   };
   await requireMountedVolumes({ data: given.dataDirectory, wal: given.walDirectory });

@@ -1,6 +1,6 @@
 import { resolve, sep } from 'node:path';
 import { walSegmentBytes } from '../../../node-core/formats/wal/segment-size.js';
-import type { SavedDatabase } from '../../../node-core/offline/restore/restore.js';
+import type { RestoreOptions, SavedDatabase } from '../../../node-core/offline/restore/restore.js';
 import type { Disk } from '../../../node-core/ports/disk.js';
 import { byteSize, formatNumber } from '../../base/text/quantities.js';
 import type { HostFiles } from '../../host/host-files.js';
@@ -24,6 +24,7 @@ export interface RestoreTarget {
   readonly skipsHashCheck: boolean;
   /** Set if the file was saved for this restore, which then moves it. */
   readonly saved?: SavedDatabase | undefined;
+  readonly earlyCheck?: RestoreOptions['earlyCheck'];
   /** True if the directories are staged inside the directories of a stopped member. */
   readonly isStaged?: boolean;
   /** True to turn authentication off. */
@@ -40,6 +41,17 @@ export interface Task {
 }
 
 export type Restored = Awaited<ReturnType<typeof restoreSnapshot>>;
+
+/** Begins to check the snapshot on a second thread, which ends with `use` at the latest. */
+export async function withEarlyCheck<T>(
+  path: string,
+  signal: AbortSignal,
+  use: (check: RestoreTarget['earlyCheck']) => Promise<T>,
+): Promise<T> {
+  const { checkEarly } = await import('../../../node-core/offline/restore/early-check.js');
+  const ended = new AbortController();
+  return use(checkEarly(path, AbortSignal.any([signal, ended.signal]))).finally(() => ended.abort());
+}
 
 /** Refuses the data directory that a restore would refuse at its start. @throws RestoreError */
 export async function requireFreeTarget({ dataDirectory }: RestoreTarget): Promise<void> {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -115,6 +116,21 @@ test('a restore that is stopped leaves nothing', async (t) => {
   };
   await assert.rejects(restoreDataDirectory(options), /stopped/);
   assert.deepEqual(await readdir(parent), []);
+});
+
+test('an early check replaces the check of the copy only if the copy has its hash', async (t) => {
+  const database = await sampleDatabase();
+  const ownHash = createHash('sha256').update(database).digest();
+  const countKeys = async (sha256: Uint8Array, checkHash: RestoreOptions['checkHash']) => {
+    const options = optionsOf((await placeIn(t)).target, database);
+    const earlyCheck = Promise.resolve({ sha256, keys: 7 });
+    const { keys, revision } = await restoreDataDirectory({ ...options, checkHash, earlyCheck });
+    assert.equal(revision, 701);
+    return keys;
+  };
+  assert.equal(await countKeys(ownHash, () => undefined), 7);
+  assert.equal(await countKeys(Buffer.alloc(32), () => undefined), 500, 'the file has changed since');
+  assert.equal(await countKeys(ownHash, undefined), 500, 'the copy was not hashed');
 });
 
 const seed = testSeed();
