@@ -39,12 +39,19 @@ export function parseProcessStat(text: string) {
       };
 }
 
+/** Enough to keep Node's four threads busy, and far below any limit of open files. */
+const readsAtOnce = 8;
+
 /** Finds the processes with one of these names. It reads no command line, which may block in uninterruptible sleep. */
 export async function findProcesses(proc: string, names: readonly string[], pids?: readonly number[]) {
   const found = [];
-  for (const pid of pids ?? (await listPids(proc))) {
-    const stat = parseProcessStat(await readKernelFile(`${proc}/${pid}/stat`));
-    found.push(...(stat !== undefined && names.includes(stat.name) ? [{ ...stat, pid }] : []));
+  const all = pids ?? (await listPids(proc));
+  for (let start = 0; start < all.length; start += readsAtOnce) {
+    const reading = all.slice(start, start + readsAtOnce).map(async (pid) => {
+      const stat = parseProcessStat(await readKernelFile(`${proc}/${pid}/stat`));
+      return stat !== undefined && names.includes(stat.name) ? [{ ...stat, pid }] : [];
+    });
+    found.push(...(await Promise.all(reading)).flat());
   }
   return found;
 }
