@@ -585,7 +585,7 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
     const said = await run(
       `member update ${member?.id.toString(16)} --peer-urls http://127.0.0.1:${await freePorts(1)} --yes`,
     );
-    assert.match(said, version < '3.6' ? /^refused: .*add it again/u : /^exit 0/u);
+    assert.match(said, version < '3.5' ? /^refused: .*add it again/u : /^exit 0/u);
     const { members } = await client.cluster.memberList({});
     assert.equal(members.filter(({ isLearner }) => isLearner).length, 1);
   });
