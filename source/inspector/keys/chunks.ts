@@ -28,6 +28,8 @@ export interface ItemKind<Item> {
 const chunkMax = 512;
 /** A chunk with fewer items is joined with its neighbour, unless both together would be large. */
 const chunkMin = chunkMax / 8;
+/** Each change of a packed chunk copies it. After this many changes in one series, unpacking it is cheaper. */
+const splicesMax = 16;
 
 class LooseChunk<Item> implements Chunk<Item> {
   readonly items: readonly Item[];
@@ -137,6 +139,8 @@ export class ChunkListEditor<Item> {
   readonly #made: (chunks: readonly Chunk<Item>[]) => ChunkList<Item>;
   /** Items of the chunks that this editor copied, and so may change in place. */
   readonly #owned = new Map<Chunk<Item>, Item[]>();
+  /** The number of changes that made a packed chunk. */
+  readonly #splices = new WeakMap<Chunk<Item>, number>();
 
   constructor(
     kind: ItemKind<Item>,
@@ -190,9 +194,12 @@ export class ChunkListEditor<Item> {
   }
 
   #splice(at: number, index: number, removed: number, item: Item | undefined): boolean {
-    const chunk = this.#chunks[at]?.toSpliced(index, removed, item);
+    const before = this.#chunks[at];
+    const splices = (before && this.#splices.get(before)) ?? 0;
+    const chunk = splices < splicesMax ? before?.toSpliced(index, removed, item) : undefined;
     if (chunk !== undefined) {
       this.#chunks[at] = chunk;
+      this.#splices.set(chunk, splices + 1);
     }
     return chunk !== undefined;
   }
