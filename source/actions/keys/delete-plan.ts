@@ -77,11 +77,16 @@ const entriesMax = 20;
 const keptBytesMax = 32_000_000;
 const stringBytes = 32;
 
-/** Lists the keys at one revision. @throws EtcdError */
+/**
+ * Lists the keys at one revision.
+ * @param sampledMax stops the listing after this many keys. If there are more, the result is good only for its count
+ * @throws EtcdError
+ */
 export async function countDeletion(
   ports: KeysPorts,
   selection: KeySet,
   bypasses: boolean,
+  sampledMax = Number.POSITIVE_INFINITY,
 ): Promise<CountedDeletion | PlanResult> {
   const { count, revision } = await countSelected(ports.client, selection, ports.signal);
   if (count === 0) {
@@ -110,10 +115,7 @@ export async function countDeletion(
       keptBytes += key.length + stringBytes;
       volume = addVolumes(volume, measureChange({ remove: key }));
       lastWritten = Math.max(lastWritten, modRevision);
-      const entry = findEntry(selection, part, key, count);
-      if (entries.has(entry) || entries.size < listedMax) {
-        entries.set(entry, (entries.get(entry) ?? 0) + 1);
-      }
+      countEntry(entries, findEntry(selection, part, key, count), listedMax);
     }
     // A refusal should not wait for a million keys.
     const early = listed === 0 && page.length < count ? await guard.judge(ports, bypasses) : undefined;
@@ -125,6 +127,9 @@ export async function countDeletion(
     pages?.push(page.map(({ key }) => key));
     listed += page.length;
     ports.onProgress?.(`listed ${formatNumber(listed)} of ${formatCount(count, 'key')}`);
+    if (listed >= sampledMax) {
+      break;
+    }
   }
   const verdict = await guard.judge(ports, bypasses);
   return 'reason' in verdict
@@ -144,6 +149,12 @@ export async function countDeletion(
         isBypass: bypasses,
         hasNoLease,
       };
+}
+
+function countEntry(entries: Map<ByteString, number>, entry: ByteString, sizeMax: number): void {
+  if (entries.has(entry) || entries.size < sizeMax) {
+    entries.set(entry, (entries.get(entry) ?? 0) + 1);
+  }
 }
 
 const findPart = (selection: KeySet, key: ByteString | undefined): KeySelection | undefined =>

@@ -3,7 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdir, readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
 import { emptyFolder } from '../../support/empty-folder.js';
+import { connect } from '../../support/etcd/connect.js';
 import { findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { openTerminal } from '../../support/program/terminal.js';
@@ -118,4 +120,27 @@ test('u in the result of a deletion restores the keys', async (t) => {
   await terminal.see('Undo: Delete 2 keys');
   await confirm();
   assert.equal(await etcd.etcdctl('get', '/a/', '--prefix', '--print-value-only'), '1\n2\n');
+});
+
+test('a large deletion asks for a snapshot with the full count, and then deletes every key', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { etcd, terminal } = await openInspector(t, 1, '--write');
+  // Enter starts a plan only if its end is on the screen.
+  terminal.resize(120, 60);
+  const { kv } = connect(t, { endpoints: etcd.endpoints });
+  for (let first = 0; first < 6_000; first += 100) {
+    const keys = Array.from({ length: 100 }, (_, index) => Buffer.from(`/a/${first + index}`));
+    await kv.txn({
+      success: keys.map((key) => RequestOp.create({ requestPut: PutRequest.create({ key }) })),
+    });
+  }
+  terminal.type(':delete-prefix /a/\r');
+  await terminal.see('There are 6,002 keys');
+  terminal.type('\x15none\r');
+  const [, name] = /Type (\S+) to confirm/u.exec(await terminal.see(' to confirm')) ?? [];
+  terminal.type(`${name}\r`);
+  await terminal.see('─ done');
+  assert.equal(await etcd.etcdctl('get', '/a/', '--prefix'), '');
 });

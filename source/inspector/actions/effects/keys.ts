@@ -175,11 +175,14 @@ async function planDelete(
   ports: KeysPorts,
   environment: Services['environment'],
 ): Promise<PlanResult | ActionsEvent> {
-  const counted = await countDeletion(ports, selectRequested(form.request), form.request.bypasses === true);
+  const file = form.answers.snapshot?.trim();
+  // Many keys are listed only after the question about the snapshot.
+  const sampledMax = file === undefined ? manyKeys : undefined;
+  const selection = selectRequested(form.request);
+  const counted = await countDeletion(ports, selection, form.request.bypasses === true, sampledMax);
   if (counted.kind !== 'counted') {
     return counted;
   }
-  const file = form.answers.snapshot?.trim();
   if (file === undefined && counted.count >= manyKeys) {
     const note = `There are ${formatCount(counted.count, 'key')} ${describeSelection(counted.selection)}.`;
     return { type: 'keys-asked', field: 'snapshot', note, text: `before-${counted.revision}.db` };
