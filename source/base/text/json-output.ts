@@ -1,4 +1,3 @@
-import { isUtf8 } from 'node:buffer';
 import { bufferOf } from '../bytes/buffer-of.js';
 import { safeJson } from './json-escape.js';
 import { hexLease } from './quantities.js';
@@ -16,7 +15,7 @@ export function jsonText(value: Json, indent = 2): string {
 export function decodeUtf8(bytes: Uint8Array): string | undefined {
   const text = bufferOf(bytes).toString();
   // Each malformed sequence becomes U+FFFD.
-  return !text.includes('\ufffd') || isUtf8(bytes) ? text : undefined;
+  return !text.includes('\ufffd') || Buffer.from(text).equals(bytes) ? text : undefined;
 }
 
 /** `{name: text}` for valid UTF-8, else `{nameBase64: base64}`. */
