@@ -91,6 +91,17 @@ function strip(file) {
   }
 }
 
+/** Ends the executable with the position of an asset, so that `source/startup/program-files.ts` can read it as a file. */
+function appendPosition(file, asset) {
+  const position = readFileSync(file).indexOf(readFileSync(asset));
+  if (position < 0) {
+    fail(`${file} does not contain ${asset} in one piece: update source/startup/program-files.ts`);
+  }
+  const end = Buffer.alloc(6);
+  end.writeUIntLE(position, 0, end.length);
+  appendFileSync(file, end);
+}
+
 async function makeExecutable({ arch, folder, main, work }) {
   const settings = path.join(work, `${arch}.json`);
   const blob = path.join(work, `${arch}.blob`);
@@ -110,6 +121,7 @@ async function makeExecutable({ arch, folder, main, work }) {
   chmodSync(file, 0o755);
   strip(file);
   await inject(file, 'NODE_SEA_BLOB', readFileSync(blob), { sentinelFuse: sentinel });
+  appendPosition(file, contents.assets.files);
   return file;
 }
 

@@ -14,7 +14,7 @@ const requireFromNode = createRequire(import.meta.url);
 
 /**
  * Reads a file that belongs to the program, by its path below `dist/`. undefined if there is none. The files
- * are next to the program's entry, or inside the executable.
+ * are next to the program's entry, or inside the executable. The next call may overwrite the result.
  */
 export const readProgramFile: (file: string) => Buffer | undefined = __ETCDSCOPE_IS_ONE_FILE__
   ? readAsset
@@ -29,6 +29,13 @@ export const loadNativeModule: (file: string) => unknown = __ETCDSCOPE_IS_ONE_FI
 interface Assets {
   readonly files: ArrayBuffer;
   readonly ranges: Readonly<Record<string, readonly [offset: number, length: number]>>;
+  readonly copy: AssetCopy | undefined;
+}
+
+/** The asset `files` in the executable's open file. */
+interface AssetCopy {
+  readonly descriptor: number;
+  readonly position: number;
 }
 
 /** Opened only once, because V8 counts each buffer of the asset as new memory, and then collects garbage. */
@@ -37,13 +44,56 @@ let assets: Assets | undefined;
 function openAssets(): Assets {
   const { getAsset, getRawAsset } = requireFromNode('node:sea') as typeof import('node:sea');
   // This makes no copy: the buffer is in the executable's memory, which is read-only.
-  return { files: getRawAsset('files') as ArrayBuffer, ranges: JSON.parse(getAsset('index', 'utf8')) };
+  const files = getRawAsset('files') as ArrayBuffer;
+  return { files, ranges: JSON.parse(getAsset('index', 'utf8')), copy: findCopy(files) };
 }
 
+/** The executable ends with the position of the asset, little endian. */
+const positionBytes = 6;
+const comparedBytes = 256;
+
+/** Returns undefined without /proc, or if a tool such as patchelf has rewritten the executable. */
+function findCopy(files: ArrayBuffer): AssetCopy | undefined {
+  const { fstatSync, openSync } = requireFromNode('node:fs') as typeof import('node:fs');
+  try {
+    const descriptor = openSync('/proc/self/exe', 'r');
+    const end = readExecutable(descriptor, fstatSync(descriptor).size - positionBytes, positionBytes);
+    const position = end?.readUIntLE(0, positionBytes) ?? 0;
+    const head = readExecutable(descriptor, position, comparedBytes);
+    return head?.equals(Buffer.from(files, 0, comparedBytes)) ? { descriptor, position } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** More than the largest part. A buffer for each part would start a garbage collection. */
+const sharedBufferBytes = 4 << 20;
+let sharedBuffer: WeakRef<Buffer> | undefined;
+
+/** Returns undefined unless all bytes were read. */
+function readExecutable(descriptor: number, position: number, length: number): Buffer | undefined {
+  const { readSync } = requireFromNode('node:fs') as typeof import('node:fs');
+  const buffer = sharedBuffer?.deref() ?? Buffer.allocUnsafeSlow(sharedBufferBytes);
+  sharedBuffer = new WeakRef(buffer);
+  try {
+    return readSync(descriptor, buffer, 0, length, position) === length
+      ? buffer.subarray(0, length)
+      : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Prefers the executable's file, because mapped pages stay resident after their only use: 18 MB in the inspector. */
 function readAsset(file: string): Buffer | undefined {
   assets ??= openAssets();
-  const range = assets.ranges[file];
-  return range && Buffer.from(assets.files, ...range);
+  const { files, ranges, copy } = assets;
+  const [offset, length] = ranges[file] ?? [];
+  if (offset === undefined || length === undefined) {
+    return undefined;
+  }
+  const read = copy && readExecutable(copy.descriptor, copy.position + offset, length);
+  return read ?? Buffer.from(files, offset, length);
 }
 
 function pathNextToEntry(file: string): string {
