@@ -17,6 +17,7 @@ const youngBytesMax = 8_000_000;
  * lets it grow to several times their size, and the process never returns that memory.
  */
 const oldGrowthPercent = 40;
+const restGrowthPercent = 20;
 
 /** Buffers count as growth. With 40 % of its small heap, a transfer spends half of its CPU time on collections. */
 const transferGrowthPercent = 200;
@@ -65,7 +66,7 @@ function boundYoungHeap(): void {
  */
 export function boundHeap(): void {
   boundTransferHeap();
-  tuneHeap(`--heap-growing-percent=${isRelaxed ? floodGrowthPercent : oldGrowthPercent}`);
+  setOldGrowth();
 }
 
 /** As `boundHeap`, for gigabytes that pass through buffers. A stricter bound stays. */
@@ -104,48 +105,117 @@ export function allocateYoung(): void {
 }
 
 /**
- * V8 optimizes a function after 400 calls, and again after 3,000. For code that runs a few times a second, that costs
- * more CPU time and memory than it saves. The loops of a flood or a search reach these counts within moments.
+ * V8 compiles a function after 8 calls, optimizes it after 400, and again after 3,000. For code that runs a few times a
+ * second, that costs more CPU time and memory than it saves. The loops of a flood or a search reach these counts within
+ * moments.
  */
 export function optimizeOnlyHotCode(): void {
+  tuneHeap('--invocation-count-for-feedback-allocation=32');
   tuneHeap('--invocation-count-for-maglev=10000');
   tuneHeap('--invocation-count-for-turbofan=60000');
 }
 
-const calm = { checkEveryMs: 2_000, busyShareMax: 0.1, heapBytesMax: 100_000_000 } as const;
+/** A process that takes a larger share of a core is not at rest, even if nobody uses it. */
+const restCpuShareMax = 0.08;
+let isResting = false;
+let lastUsage = { cpuMs: 0, atMs: 0 };
 
 /**
- * The young generation grows to 32 MB before a program can bound it, and only a collection of last resort shrinks it.
- * That takes about 0.1 s, so it runs once, at a calm moment, and not on a large heap.
+ * At rest, V8 optimizes nothing, and lets less garbage accumulate. Functions that were first called before
+ * `optimizeOnlyHotCode` keep their low counts, and would be optimized one after another for minutes.
+ * @param isUnused true while nobody waits for the program. Call this about once a second, and at each input.
+ */
+export function restWhenUnused(isUnused: boolean): void {
+  const isAtRest = isBounded && isUnused && !isRelaxed && measureCpuShare() <= restCpuShareMax;
+  if (isAtRest !== isResting) {
+    isResting = isAtRest;
+    // The filter `~` matches no function. With `--no-maglev`, V8 would stop counting calls permanently.
+    tuneHeap(`--maglev-filter=${isAtRest ? '~' : '*'}`);
+    tuneHeap(`--turbo-filter=${isAtRest ? '~' : '*'}`);
+    setOldGrowth();
+  }
+}
+
+/** Returns the share of a core that all threads have used since the last call. */
+function measureCpuShare(): number {
+  const { user, system } = process.cpuUsage();
+  const before = lastUsage;
+  lastUsage = { cpuMs: (user + system) / 1_000, atMs: performance.now() };
+  return (lastUsage.cpuMs - before.cpuMs) / (lastUsage.atMs - before.atMs);
+}
+
+function setOldGrowth(): void {
+  const calmPercent = isResting ? restGrowthPercent : oldGrowthPercent;
+  tuneHeap(`--heap-growing-percent=${isRelaxed ? floodGrowthPercent : calmPercent}`);
+}
+
+/** A collection of last resort takes about 0.1 s for 50 MB of live objects. */
+const calm = { checkEveryMs: 2_000, busyShareMax: 0.1, heapBytesMax: 100_000_000 } as const;
+/** A cluster at rest makes the process grow by less. After a flood, over half of the heap is garbage. */
+const regrowth = { bytesMin: 40_000_000, heapBytesMax: 200_000_000 } as const;
+
+/**
+ * Returns unused memory to the system: at the first calm moment, and at rest whenever the process has grown much. The
+ * young generation grows to 32 MB at the start and in a flood, and only a collection of last resort shrinks it.
  */
 export function shrinkHeapWhenCalm(): void {
+  // V8 also collects an idle heap by itself. Its second collection in a row takes as long, and frees almost nothing.
+  tuneHeap('--memory-reducer-gc-count=1');
   let before = performance.eventLoopUtilization();
-  const timer = setInterval(() => {
+  /** The smallest size of the process since it was last shrunk. Undefined before the first calm moment. */
+  let leastBytes: number | undefined;
+  setInterval(() => {
     const { utilization } = performance.eventLoopUtilization(before);
     before = performance.eventLoopUtilization();
-    if (utilization <= calm.busyShareMax && !isRelaxed) {
-      clearInterval(timer);
-      if (isBounded && getHeapStatistics().used_heap_size <= calm.heapBytesMax) {
-        collect({ type: 'major', execution: 'sync', flavor: 'last-resort' });
-      }
+    endFinishedFlood();
+    if (leastBytes !== undefined) {
+      leastBytes = shrinkRegrownHeap(leastBytes);
+    } else if (utilization <= calm.busyShareMax && !isRelaxed) {
+      shrinkHeap(calm.heapBytesMax);
+      leastBytes = process.memoryUsage.rss();
     }
   }, calm.checkEveryMs).unref();
+}
+
+/** @returns the new value of `leastBytes` */
+function shrinkRegrownHeap(leastBytes: number): number {
+  const bytes = process.memoryUsage.rss();
+  const isShrunk = isResting && bytes - leastBytes >= regrowth.bytesMin && shrinkHeap(regrowth.heapBytesMax);
+  return isShrunk ? process.memoryUsage.rss() : Math.min(leastBytes, bytes);
+}
+
+/** @returns false if the heap is too large for one pause */
+function shrinkHeap(heapBytesMax: number): boolean {
+  const isSmall = isBounded && getHeapStatistics().used_heap_size <= heapBytesMax;
+  if (isSmall) {
+    collect({ type: 'major', execution: 'sync', flavor: 'last-resort' });
+  }
+  return isSmall;
 }
 
 const floodGrowthPercent = 150;
 /** The changes that wait for a tick are garbage before they have survived two collections. */
 const floodYoungBytesMax = 32_000_000;
 let isRelaxed = false;
+let floodedMs = 0;
 
 /**
  * A flood of pod changes would cause a full collection every second, which key presses wait for. While it lasts, about
  * 100 MB more make them rare and short.
  */
 export function relaxHeap(isFlood: boolean): void {
+  floodedMs = isFlood ? performance.now() : floodedMs;
   if (isBounded && isFlood !== isRelaxed) {
     isRelaxed = isFlood;
-    tuneHeap(`--heap-growing-percent=${isFlood ? floodGrowthPercent : oldGrowthPercent}`);
+    setOldGrowth();
     tuneHeap(isFlood ? '--no-compact' : '--compact');
+  }
+}
+
+/** If a flood ends at once, no later change reports its end. */
+function endFinishedFlood(): void {
+  if (performance.now() - floodedMs >= calm.checkEveryMs) {
+    relaxHeap(false);
   }
 }
 

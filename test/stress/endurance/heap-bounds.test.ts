@@ -30,3 +30,10 @@ test('a flood makes the heap much smaller than V8 alone lets it become', async (
   );
   assert.ok(bounded.old < 0.8 * free.old, `${bounded.old} old bytes, ${free.old} free`);
 });
+
+test('a process returns the memory of each flood when it is calm again', async () => {
+  const file = fileURLToPath(new URL('../../support/program/heap-return.ts', import.meta.url));
+  // V8's own collection of an idle heap is off, so that only the program's collection can end the wait.
+  const { stdout } = await run(process.execPath, [...sourceFlags, '--no-memory-reducer', file]);
+  assert.equal(stdout, 'returned\nreturned\n');
+});
