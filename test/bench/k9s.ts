@@ -14,8 +14,8 @@ const rounds = chooseRounds(5);
 const settleMs = 45_000;
 /** New workloads change a pod every second. By then the kubelet retries a failing container only every five minutes. */
 const backOffMs = 330_000;
-/** The inspector examines the host and the stored values once a minute. Two minutes have both twice. */
-const restMs = 120_000;
+/** At rest, the inspector examines the host and the stored values every three minutes. The window has that once. */
+const restMs = 180_000;
 
 const peerCommand = 'k9s -n shop -c pods --splashless';
 const tailCommand = 'etcdscope tail pods -n shop';
@@ -24,9 +24,9 @@ const views = { Overview: '', Keys: '1', 'the pod tail': 'p' };
 /** Overview has room for only the worst pods, and their order changes. */
 const failingPod = /CrashLoopBackOff|ErrImagePull|ImagePullBackOff|CreateContainerConfigError/u;
 
-const cpuGoal = { must: 5, aim: 2 };
+const cpuGoal = { must: 3.5, aim: 1 };
 const startGoal = { must: 1.1, aim: 1 };
-const memoryGoal = { must: 1.7, aim: 1.2 };
+const memoryGoal = { must: 1.45, aim: 1.2 };
 
 /** Both programs run over ssh at 120×40. At rest they run at the same time, so that they see the same changes. */
 export const k9s: Bench = {
