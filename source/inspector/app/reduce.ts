@@ -247,6 +247,7 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
         { to: 'overview', event: intent },
         { to: 'members', event: intent },
       ];
+    case 'probe-skipped':
     case 'recent-timeline-read':
     case 'select-finding':
     case 'check-again':

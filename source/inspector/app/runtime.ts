@@ -1,11 +1,12 @@
 /** The loop of the inspector: events change the state, and effects do the I/O. */
 
 import type { MaintenancePlan } from '../../actions/plans/plan.js';
+import { restWhenUnused } from '../../base/heap-bounds.js';
 import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import { readerTopMax } from '../components/reader.js';
 import { paneRoom } from '../components/screen-room.js';
 import type { Services } from '../effects/services.js';
-import { idleRedrawMs, sharedTicks } from '../effects/shared-ticks.js';
+import { sharedTicks } from '../effects/shared-ticks.js';
 import type { PaneId } from '../state/intent.js';
 import type { SessionFacts } from '../state/session.js';
 import { findAge } from '../state/staleness.js';
@@ -27,7 +28,7 @@ import {
   reduceApp,
   resetApp,
 } from './reduce.js';
-import { hidesLeases, isUnseenChange } from './unseen-change.js';
+import { hasProblem, hidesLeases, isUnseenChange } from './unseen-change.js';
 
 export type EffectRunners = {
   readonly [Id in DomainId]: {
@@ -342,14 +343,16 @@ export class Runtime {
    * inspector is idle, the time alone causes no frame: clock and ages advance with the next change.
    */
   #canSkipFrame(nowMs: number): boolean {
-    return this.#isIdle(nowMs) && nowMs - this.#notifiedMs < idleRedrawMs;
+    return this.#isIdle(nowMs) && nowMs - this.#notifiedMs < sharedTicks(this.#services).redrawMs;
   }
 
   #paceTicks(nowMs: number): void {
     const ticks = sharedTicks(this.#services);
     ticks.isIdle = this.#isIdle(nowMs);
+    ticks.isAtRest = ticks.isIdle && !hasProblem(this.#state);
+    restWhenUnused(ticks.isIdle);
     ticks.hidesRenewals = ticks.isIdle && hidesLeases(this.#state);
-    if (!ticks.hidesRenewals || nowMs % idleRedrawMs < secondMs) {
+    if (!ticks.hidesRenewals || nowMs % ticks.redrawMs < secondMs) {
       ticks.runDeferred();
     }
   }

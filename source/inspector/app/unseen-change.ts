@@ -35,6 +35,9 @@ function summarizeProbe(state: AppState): string {
 
 /** Lists the domains in which the event has only changed figures. */
 function listFigureDomains(before: AppState, after: AppState, { event }: AppEvent): readonly string[] {
+  if (event.type === 'cluster-steady') {
+    return ['members'];
+  }
   if (measuringPanes.includes(after.ui.focus)) {
     return [];
   }
@@ -75,4 +78,9 @@ export function hidesLeases({ ui, keys }: AppState): boolean {
     );
   }
   return ui.focus === 'overview' || ui.focus === 'tail';
+}
+
+export function hasProblem({ overview: { findings, kubernetes } }: AppState): boolean {
+  const ofKubernetes = kubernetes.kind === 'judged' ? kubernetes.findings : [];
+  return [...findings, ...ofKubernetes].some(({ severity }) => isProblem(severity));
 }

@@ -16,8 +16,15 @@ const tickMs = 100;
  */
 const floodTickMs = 250;
 const floodChanges = 60;
+/** From this many changes in a tick on, rare garbage collections are worth more memory. */
+const heapFloodChanges = 250;
 /** While the inspector is idle, its clock, ages and figures are at most this old. */
-export const idleRedrawMs = 6_000;
+const idleRedrawMs = 6_000;
+/** At rest, they are drawn as often as the metrics are read. */
+const restRedrawMs = 12_000;
+
+/** At rest, the checks of this host and of the stored values are this much rarer. */
+const restPauseFactor = 3;
 
 const isRenewal = ({ kv }: Event): boolean =>
   kv !== undefined && kv.version > 1 && isInLeaseDirectory(fromBytes(kv.key));
@@ -29,6 +36,8 @@ const isRenewal = ({ kv }: Event): boolean =>
 class SharedTicks {
   /** True while the time alone is worth no frame. The runtime sets it. */
   isIdle = false;
+  /** True while the inspector is idle, and neither etcd nor Kubernetes has a problem. */
+  isAtRest = false;
   /** True while the screen is idle, and has no row for a lease. */
   hidesRenewals = false;
   /** The number of changes that the last tick has brought, or 0 unless they are a flood. */
@@ -61,6 +70,14 @@ class SharedTicks {
     return isDeferred;
   }
 
+  /** The longest time between two frames of an idle screen. */
+  get redrawMs(): number {
+    return this.isAtRest ? restRedrawMs : idleRedrawMs;
+  }
+
+  /** Returns the pause between two costly checks. */
+  readonly stretchPause = (pauseMs: number): number => (this.isAtRest ? restPauseFactor * pauseMs : pauseMs);
+
   runDeferred(): void {
     if (this.#deferred.size > 0) {
       this.#ticker.runNow();
@@ -71,7 +88,7 @@ class SharedTicks {
   pace(changes: number): void {
     this.#ticker.intervalMs = changes < floodChanges ? tickMs : floodTickMs;
     this.floodSize = changes < floodChanges ? 0 : changes;
-    relaxHeap(changes >= floodChanges);
+    relaxHeap(changes >= heapFloodChanges);
   }
 
   /**

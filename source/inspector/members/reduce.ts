@@ -2,6 +2,7 @@ import { cacheLast } from '../../base/cache-last.js';
 import type { ConnectionState } from '../../etcd/client/api.js';
 import type { ForeignCluster } from '../../etcd/identity/foreign-cluster.js';
 import type { Gap } from '../../host/probe-budget.js';
+import { findValue } from '../../host/probe-result.js';
 import type {
   ClusterEvidence,
   ClusterHistory,
@@ -9,6 +10,7 @@ import type {
   HistoryBreak,
   LeaderChange,
   MemberEvidence,
+  QuorumRead,
 } from '../../triage/evidence/cluster/evidence.js';
 import {
   findLeader,
@@ -59,6 +61,8 @@ export interface MembersState {
   readonly respondedAtMs: number | undefined;
   /** Wall time of the last probe that found a change. */
   readonly lastChangeMs: number;
+  /** The last linearizable read, while the cluster is healthy and its next probe may be skipped. */
+  readonly steadyRead?: QuorumRead | undefined;
   /** Index of the selected member. */
   readonly cursor: number;
   /** The selected member, if the evidence no longer has it. */
@@ -93,6 +97,8 @@ export type MembersEvent =
       readonly gaps: readonly Gap[];
       readonly nowMs: number;
     }
+  /** A linearizable read has replaced the probe. */
+  | { readonly type: 'cluster-steady'; readonly read: QuorumRead; readonly nowMs: number }
   /** The members of the first probe, `of`, with their metrics. */
   | {
       readonly type: 'metrics-read';
@@ -119,6 +125,8 @@ export interface ProbeEffect {
   readonly rereadsCertificates: boolean;
   /** True to read the metrics as often as the graphs need them. */
   readonly isLive: boolean;
+  /** Set if the probe may be skipped, provided that a linearizable read shows new writes in the term of this read. */
+  readonly steadyRead?: QuorumRead | undefined;
 }
 
 export const initialMembers: MembersState = {
@@ -151,6 +159,8 @@ const refreshMs = 2_000;
 const ownRefreshMs = 1_000;
 const quietRefreshMs = 5_000;
 const quietAfterMs = 20_000;
+/** A steady cluster gets a whole probe this often. With the probe's timeouts, a dead follower shows within 10 s. */
+const steadyRefreshMs = 6_000;
 const refreshMaxMs = 30_000;
 /** Probes end between two full seconds. Without this slack the next probe would be a second late. */
 const slackMs = 500;
@@ -174,7 +184,9 @@ export const reduceMembers: Reduce<MembersState, MembersEvent, MembersEffect> = 
     case 'connection-changed':
       return followConnection(state, event.state);
     case 'second-passed':
-      return event.nowMs >= state.nextProbeMs ? probeNow(state) : step(state);
+      return event.nowMs >= state.nextProbeMs
+        ? probeNow(state, findSteadyRead(state, event.nowMs))
+        : step(state);
     case 'file-changed':
       return step({ ...state, file: event.file });
     case 'moment-chosen':
@@ -188,6 +200,8 @@ export const reduceMembers: Reduce<MembersState, MembersEvent, MembersEffect> = 
         ),
         event.nowMs,
       );
+    case 'cluster-steady':
+      return skipProbe(state, event.read, event.nowMs);
     case 'data-compared':
       return refineEvidence(state, { dataCheck: event.dataCheck });
     case 'past-judged':
@@ -269,7 +283,7 @@ function probeNewConnection(state: MembersState): MembersStep {
 }
 
 /** Starts a probe. If a probe is running, the next probe follows at the next full second. */
-function probeNow(state: MembersState): MembersStep {
+function probeNow(state: MembersState, steadyRead?: QuorumRead): MembersStep {
   if (state.isProbing) {
     return step({ ...state, nextProbeMs: 0 });
   }
@@ -280,7 +294,26 @@ function probeNow(state: MembersState): MembersStep {
     nextProbeMs: Number.POSITIVE_INFINITY,
     wantsCertificates: false,
   };
-  return step(probing, [{ type: 'probe', previous, rereadsCertificates, isLive: showsGraphs(state) }]);
+  return step(probing, [
+    { type: 'probe', previous, rereadsCertificates, isLive: showsGraphs(state), steadyRead },
+  ]);
+}
+
+/** Returns undefined if the probe that is due must run. */
+function findSteadyRead(state: MembersState, nowMs: number): QuorumRead | undefined {
+  const { evidence, findings, gaps, own, nextProbeMs, steadyRead } = state;
+  const ageMs = nowMs - (evidence?.probedAtMs ?? -Infinity);
+  // A negative age means that the clock was set back.
+  const isRecent = ageMs >= 0 && ageMs < steadyRefreshMs - slackMs;
+  const isWanted = nextProbeMs === 0 || own !== undefined || showsGraphs(state);
+  const isHealthy = gaps.length === 0 && worstSeverity(findings) === 'ok';
+  return isRecent && isHealthy && !isWanted ? steadyRead : undefined;
+}
+
+function skipProbe(state: MembersState, steadyRead: QuorumRead, nowMs: number): MembersStep {
+  const nextProbeMs = state.nextProbeMs === 0 ? 0 : nowMs + refreshMs - slackMs;
+  const next = { ...state, isProbing: false, nextProbeMs, steadyRead, lastChangeMs: nowMs };
+  return step(next, [], [{ type: 'probe-skipped' }]);
 }
 
 const showsGraphs = ({ hasFocus, file, evidence }: MembersState): boolean =>
@@ -350,6 +383,7 @@ function applyProbe(state: MembersState, evidence: ClusterEvidence, nowMs: numbe
     failedProbes,
     respondedAtMs: isSilent ? state.respondedAtMs : evidence.probedAtMs,
     lastChangeMs,
+    steadyRead: isQuiet ? undefined : findValue(evidence.quorumRead),
     own: state.own && watchDrill(state.own, evidence),
   };
   const notices =
@@ -374,7 +408,7 @@ export function findOverdueProbe(
     return undefined;
   }
   const { probedAtMs, durationMs } = evidence;
-  const pauseMs = failedProbes === 0 ? quietRefreshMs : refreshMaxMs;
+  const pauseMs = failedProbes === 0 ? steadyRefreshMs : refreshMaxMs;
   const isLate = nowMs - probedAtMs > 2 * Math.min(durationMs, slowProbeMs) + pauseMs + graceMs;
   const isCut = failedProbes === 0 && probedAtMs <= (downSinceMs ?? -Infinity);
   return isLate || isCut ? probedAtMs : undefined;

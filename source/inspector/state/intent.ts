@@ -163,6 +163,8 @@ export type Intent =
   | { readonly type: 'leader-moved'; readonly to: bigint }
   /** Read members and status again now, because the cluster changed. */
   | { readonly type: 'refresh-members' }
+  /** A probe was due, but the last evidence still holds. */
+  | { readonly type: 'probe-skipped' }
   /** Triage examined the cluster. The worst findings come first. */
   | {
       readonly type: 'cluster-judged';

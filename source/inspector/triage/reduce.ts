@@ -54,7 +54,10 @@ type Comparison =
 
 export type TriageEvent =
   | SessionEvent
-  | Extract<Intent, { type: 'cluster-judged' | 'select-finding' | 'check-again' | 'recent-timeline-read' }>
+  | Extract<
+      Intent,
+      { type: 'cluster-judged' | 'probe-skipped' | 'select-finding' | 'check-again' | 'recent-timeline-read' }
+    >
   | { readonly type: 'cursor-moved'; readonly by: number }
   | { readonly type: 'finding-scrolled'; readonly by: number }
   | { readonly type: 'triage-resized'; readonly columns: number; readonly rows: number }
@@ -121,6 +124,8 @@ export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (sta
         [...shareAdvice(state, next.state), ...sharePast(next.state)],
       );
     }
+    case 'probe-skipped':
+      return step(state, followKubernetes(state));
     case 'recent-timeline-read': {
       const next = renewPast({ ...state, timeline: event.timeline });
       return step(next, [], sharePast(next));

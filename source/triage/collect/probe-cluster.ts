@@ -1,5 +1,6 @@
+import type { ProbeResult } from '../../host/probe-result.js';
 import { mayBeBlocked } from '../evidence/cluster/defragmentation.js';
-import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
+import type { ClusterEvidence, QuorumRead } from '../evidence/cluster/evidence.js';
 import { findDownMember } from '../evidence/host/down-member.js';
 import { findLocal, listLocalViews } from '../evidence/host/own-member.js';
 import { listSplitCandidates } from '../evidence/split-brain/sides.js';
@@ -22,6 +23,8 @@ interface ProbeOptions {
   readonly split?: 'suspected' | 'always';
   /** True to read certificates and this host's files again, even if `previous` has read them recently. */
   readonly isFresh?: boolean;
+  /** A linearizable read that the caller has just sent. The probe then sends none. */
+  readonly startedRead?: Promise<ProbeResult<QuorumRead>> | undefined;
   readonly onProgress?: ((text: string) => void) | undefined;
 }
 
@@ -29,15 +32,23 @@ interface ProbeOptions {
 export async function probeCluster(
   ports: ObservePorts,
   previous?: ClusterEvidence,
-  { start, split, isFresh = false, onProgress }: ProbeOptions = {},
+  { start, split, isFresh = false, startedRead, onProgress }: ProbeOptions = {},
 ): Promise<ClusterEvidence> {
   const { client, readHost, signal = new AbortController().signal } = ports;
   // The first probe always needs this host's files, so it reads them while it waits for the cluster.
   const report = previous === undefined ? readHost?.() : undefined;
   report?.catch(() => undefined);
-  const collect = () =>
-    collectEvidence(client, previous, () => ports.nowMs(), ports.signal, isFresh, ports.silentEndpoints);
-  const probed = await collect();
+  const collect = (read?: typeof startedRead) =>
+    collectEvidence(
+      client,
+      previous,
+      () => ports.nowMs(),
+      ports.signal,
+      isFresh,
+      ports.silentEndpoints,
+      read,
+    );
+  const probed = await collect(startedRead);
   const kept = isFresh ? undefined : previous;
   const readFirst = report === undefined ? readHost : () => report;
   const first = await addHostReport(probed, kept, readFirst);

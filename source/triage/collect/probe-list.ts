@@ -31,11 +31,21 @@ export interface ProbeSession extends WritePorts {
   readonly once?: { readonly metrics: MetricsReader; readonly measuring: Promise<ClusterEvidence> };
   /** The evidence with this probe's previous result, if that result is still valid. */
   readonly previous?: ClusterEvidence | undefined;
+  /** The pause between two readings of this host's log and data. A minute by default. */
+  readonly hostPauseMs?: number;
   /**
    * Waits until the probe's measurement window ends, and returns the evidence of that time. Only a probe with
    * `windowMs` may call it.
    */
   later(input: 'members' | 'metrics'): Promise<ClusterEvidence>;
+}
+
+interface PaceFacts {
+  readonly ageMs: number;
+  readonly hasGaps: boolean;
+  readonly isAsked: boolean;
+  /** The usual pause between two checks of this host. */
+  readonly hostPauseMs: number;
 }
 
 export interface Probe {
@@ -58,7 +68,7 @@ export interface Probe {
   pace?(
     evidence: ClusterEvidence,
     last: ClusterEvidence | undefined,
-    facts: { readonly ageMs: number; readonly hasGaps: boolean; readonly isAsked: boolean },
+    facts: PaceFacts,
   ): { readonly isValid: boolean; readonly isDue: boolean };
 }
 
@@ -72,9 +82,9 @@ const describeMembers = ({ members, quorumRead, installations = [] }: ClusterEvi
 export const probes: readonly Probe[] = [
   {
     input: 'members',
-    read: (evidence, { previous, readHost }) =>
+    read: (evidence, { previous, readHost, hostPauseMs }) =>
       probeEachInstallation(evidence, previous, async (view, before) => ({
-        log: await readHostLog(view, findLocal(before)?.log, readHost),
+        log: await readHostLog(view, findLocal(before)?.log, readHost, hostPauseMs),
       })),
   },
   {
@@ -95,18 +105,18 @@ export const probes: readonly Probe[] = [
       ]);
       return { ...checked, memberReads };
     },
-    pace(evidence, last, { ageMs, hasGaps, isAsked }) {
+    pace(evidence, last, { ageMs, hasGaps, isAsked, hostPauseMs }) {
       const isValid = last !== undefined && describeMembers(last) === describeMembers(evidence);
       // A finding goes away soon after the operator has corrected its cause.
-      const ageMaxMs = hasGaps || showsTrouble(evidence, last) ? 10 * secondMs : minuteMs;
+      const ageMaxMs = hasGaps || showsTrouble(evidence, last) ? 10 * secondMs : hostPauseMs;
       return { isValid, isDue: isAsked || !isValid || ageMs >= ageMaxMs };
     },
   },
   {
     input: 'members',
     windowMs: 0,
-    async read(evidence, { previous, readHost, signal, later, once }) {
-      const found = await addSplitEvidence(evidence, previous, readHost, signal);
+    async read(evidence, { previous, readHost, signal, later, once, hostPauseMs }) {
+      const found = await addSplitEvidence(evidence, previous, readHost, signal, hostPauseMs);
       // The members may change during a command.
       const last = once ? await addSplitEvidence(await later('members'), found, readHost, signal) : found;
       return { split: last.split, hostFiles: last.hostFiles };

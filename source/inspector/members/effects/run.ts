@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { minuteMs } from '../../../base/text/quantities.js';
 import { isS3Url, parseS3Url, type S3Location } from '../../../etcd/s3/location.js';
 import type { Gap } from '../../../host/probe-budget.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
@@ -19,9 +20,11 @@ import { LocalEvidence, StoreChecks } from '../../../triage/probe-backups.js';
 import { perSession } from '../../effects/per-session.js';
 import { runProbe } from '../../effects/probe-timeouts.js';
 import type { Services } from '../../effects/services.js';
+import { sharedTicks } from '../../effects/shared-ticks.js';
 import { createSleep } from '../../effects/sleep.js';
 import type { RunEffect } from '../../state/step.js';
 import type { MembersEffect, MembersEvent, ProbeEffect } from '../reduce.js';
+import { checkSteadiness, type SteadyCheck } from './steady-check.js';
 
 type Dispatch = (event: MembersEvent) => void;
 
@@ -47,6 +50,8 @@ function findStore(place: string): S3Location | undefined {
   }
 }
 
+const findHostPause = (services: Services): number => sharedTicks(services).stretchPause(minuteMs);
+
 const getProbing = perSession((services) => {
   const { client, signal, readHost, environment } = services;
   const pause = (ms: number) => createSleep(services)(ms, signal).catch(() => undefined);
@@ -66,6 +71,7 @@ const getProbing = perSession((services) => {
       return read(evidence, {
         ...ports,
         previous,
+        hostPauseMs: findHostPause(services),
         later: () => wait(services, windowMs).then(() => evidence),
       });
     },
@@ -96,8 +102,18 @@ async function refresh(effect: ProbeEffect, services: Services, dispatch: Dispat
   current.running?.abort();
   current.running = new AbortController();
   const signal = AbortSignal.any([current.running.signal, services.signal]);
+  const check = checkSteadiness(effect, services);
+  const read = check && (await check.steadyRead);
+  if (signal.aborted) {
+    return;
+  }
+  if (read !== undefined) {
+    current.running = undefined;
+    dispatch({ type: 'cluster-steady', read, nowMs: services.nowMs() });
+    return;
+  }
   const { value: all, gaps } = await runProbe(services, () =>
-    observe(effect, { isFresh, signal }, services, dispatch),
+    observe(effect, { isFresh, signal, startedRead: check?.reading }, services, dispatch),
   );
   if (signal.aborted) {
     return;
@@ -127,10 +143,16 @@ async function refresh(effect: ProbeEffect, services: Services, dispatch: Dispat
   });
 }
 
+interface Attempt {
+  readonly isFresh: boolean;
+  readonly signal: AbortSignal;
+  readonly startedRead: SteadyCheck['reading'] | undefined;
+}
+
 /** The first verdict waits for no walk over all pages, no metrics and no probe of the list. */
 async function observe(
   { previous, rereadsCertificates: isNow, isLive }: ProbeEffect,
-  { isFresh, signal }: { readonly isFresh: boolean; readonly signal: AbortSignal },
+  { isFresh, signal, startedRead }: Attempt,
   services: Services,
   dispatch: Dispatch,
 ): Promise<ClusterEvidence> {
@@ -139,6 +161,7 @@ async function observe(
     start: hasFailedStart(previous) ? 'thorough' : 'quick',
     ...(previous === undefined && { split: 'suspected' }),
     isFresh,
+    startedRead,
   });
   if (signal.aborted) {
     return probed;
@@ -148,7 +171,7 @@ async function observe(
   let evidence = addResults({ ...probed, isRepeated: true }, await Promise.all(results));
   // A file that is shown in place of a cluster has no host to read.
   if (services.readHost !== undefined) {
-    evidence = await local.add(evidence);
+    evidence = await local.add(evidence, findHostPause(services));
     // No refresh waits for a store: its response is an event of its own.
     const onResult = () => dispatch({ type: 'stores-read', stores: stores.evidence });
     await stores.start(evidence, { isNow, onResult });
@@ -170,11 +193,17 @@ async function observe(
 /** Starts the probes that are due, and returns the runs that are still valid. */
 function renewInBackground(input: ClusterEvidence, services: Services, isAsked: boolean): readonly Run[] {
   const { read, latest, running } = getProbing(services);
+  const hostPauseMs = findHostPause(services);
   for (const probe of probes) {
     const run = latest.get(probe);
     const last = run && addResults(run.input, [run.value]);
     const ageMs = input.probedAtMs - (last?.probedAtMs ?? -Infinity);
-    const pace = probe.pace?.(input, last, { ageMs, hasGaps: Boolean(run?.gaps.length), isAsked });
+    const pace = probe.pace?.(input, last, {
+      ageMs,
+      hasGaps: Boolean(run?.gaps.length),
+      isAsked,
+      hostPauseMs,
+    });
     if (!pace?.isValid) {
       latest.delete(probe);
     }

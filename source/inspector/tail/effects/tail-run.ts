@@ -18,7 +18,7 @@ import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import { joinFeed } from '../../effects/join-feed.js';
 import { runInTurns } from '../../effects/run-in-turns.js';
 import type { Services } from '../../effects/services.js';
-import { idleRedrawMs, sharedTicks } from '../../effects/shared-ticks.js';
+import { sharedTicks } from '../../effects/shared-ticks.js';
 import { createSleep } from '../../effects/sleep.js';
 import { Ticker } from '../../effects/ticker.js';
 import { getListingPorts } from '../../keys/effects/run.js';
@@ -191,7 +191,8 @@ export class TailRun {
   #waitForClock(delayMs: number, drawnMs: number): void {
     const services = this.#services;
     this.#cancelClock = services.after(delayMs, () => {
-      if (sharedTicks(services).isIdle && services.nowMs() - drawnMs < idleRedrawMs) {
+      const { isIdle, redrawMs } = sharedTicks(services);
+      if (isIdle && services.nowMs() - drawnMs < redrawMs) {
         this.#waitForClock(secondMs, drawnMs);
       } else {
         this.#ticker.schedule();

@@ -34,6 +34,7 @@ import { isProblem } from '../../../triage/result/severity.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import { runProbe } from '../../effects/probe-timeouts.js';
 import type { Services } from '../../effects/services.js';
+import { sharedTicks } from '../../effects/shared-ticks.js';
 import { createSleep } from '../../effects/sleep.js';
 import { Heartbeats } from './heartbeats.js';
 import { createHostPorts } from './host-ports.js';
@@ -68,8 +69,8 @@ const pauseForNodeMs = 2;
 /** Each verdict decodes the objects that have changed, so verdicts are rarer in a flood. */
 const floodPause = { forChangeMs: 0.5, maxMs: 5_000 } as const;
 /**
- * While a healthy control plane only renews its leases, every second probe gets a verdict. A lease that
- * stops takes longer than this to expire: 15 s by default for a controller, and 40 s for a node.
+ * The pause between two verdicts while a healthy control plane only renews its leases. Even at rest, a lease that
+ * stops takes longer to expire: 15 s by default for a controller, and 40 s for a node.
  */
 const quietPauseMs = 3_000;
 
@@ -148,15 +149,23 @@ export class FollowedKubernetes {
       this.#gaps.length > 0 ||
       isHostApiServerDown(evidence) ||
       evidence.components?.some(({ state }) => state !== 'healthy');
-    if (nowMs - this.#hostAskedMs >= hostAgeMaxMs[isTroubled ? 'troubled' : 'usual']) {
+    const { stretchPause } = sharedTicks(this.#services);
+    if (
+      nowMs - this.#hostAskedMs >=
+      (isTroubled ? hostAgeMaxMs.troubled : stretchPause(hostAgeMaxMs.usual))
+    ) {
       this.#askHost().catch(this.#owner.fail);
     }
     if (this.#stage === 'following' && getStorageSurveys(this.#services).isDue(this.#hostObservations)) {
       this.#survey().catch(this.#owner.fail);
     }
     const floodMs = Math.min(floodPause.maxMs, floodPause.forChangeMs * this.#unjudgedChanges);
-    const quietMs = this.#hasOnlyRenewals && !this.#isCritical && !isTroubled ? quietPauseMs : 0;
-    const pauseMs = Math.max(floodMs, quietMs, pauseForNodeMs * evidence.nodeLeases.read);
+    const isQuiet = this.#hasOnlyRenewals && !this.#isCritical && !isTroubled;
+    const pauseMs = Math.max(
+      floodMs,
+      isQuiet ? stretchPause(quietPauseMs) : 0,
+      pauseForNodeMs * evidence.nodeLeases.read,
+    );
     if (wasSilent || nowMs - this.#judgedMs >= pauseMs) {
       this.#judge().catch(this.#owner.fail);
     }

@@ -141,7 +141,7 @@ export class LocalEvidence {
   }
 
   /** Never rejects: a home directory that cannot be read or written must not stop triage. */
-  async add(evidence: ClusterEvidence): Promise<ClusterEvidence> {
+  async add(evidence: ClusterEvidence, usualMs = ageMaxMs): Promise<ClusterEvidence> {
     const { probedAtMs, clusterId } = evidence;
     const { isManaged } = distributionOf(findHostEtcd(evidence)?.installation);
     // Backups and older data often share the disk of the member.
@@ -149,7 +149,7 @@ export class LocalEvidence {
       return evidence;
     }
     const latest = this.#latest;
-    const maxMs = latest?.earlierState.seenBefore === undefined ? ageMaxMs : ageOfFindingMaxMs;
+    const maxMs = latest?.earlierState.seenBefore === undefined ? usualMs : ageOfFindingMaxMs;
     // A snapshot counts at once, whether this process or another has saved it.
     const memoryTime = await new StoreMemory(this.#options.environment).readChangeTime();
     if (

@@ -44,10 +44,11 @@ export async function collectEvidence(
   signal?: AbortSignal,
   rereadsCertificates = false,
   silentEndpoints?: readonly string[],
+  startedRead?: Promise<ProbeResult<QuorumRead>>,
 ): Promise<ClusterEvidence> {
   const context: ProbeContext = { client, previous, nowMs, signal, rereadsCertificates, silentEndpoints };
   const probedAtMs = nowMs();
-  const reading = captureResult(readWithQuorum(context));
+  const reading = startedRead ?? captureResult(readWithQuorum(context));
   const list = await listMembers(context);
   const sqlStore = list.known ? undefined : await nameSqlStore(context, list === proxiedList);
   if (sqlStore !== undefined) {
@@ -160,7 +161,11 @@ export async function readWithQuorum(context: ProbePorts, at = {}): Promise<Quor
   const sentMs = nowMs();
   const options = { ...callOptions(context), unexplained: true, ...at };
   const response = await client.kv.range({ key: healthKey, countOnly: true }, options).catch(ignoreDenied);
-  return { latencyMs: nowMs() - sentMs, revision: response?.header?.revision };
+  return {
+    latencyMs: nowMs() - sentMs,
+    revision: response?.header?.revision,
+    term: response?.header?.raftTerm,
+  };
 }
 
 /** A member, and the responses at the URLs that it advertises. */

@@ -104,13 +104,12 @@ function listProvenUrls(
   return [own.endpoint ?? '', ...etcd.clientUrls.slice(0, isConnected ? 1 : 0)];
 }
 
-const logAgeMaxMs = 60_000;
-
-/** Reads the log of this host's member while it runs, at most once a minute. Never rejects. */
+/** Reads the log of this host's member while it runs, unless `before` is younger than `ageMaxMs`. Never rejects. */
 export async function readHostLog(
   evidence: ClusterEvidence,
   before: LocalInstallation['log'],
   read: (() => Promise<Pick<HostProbes, 'readLog'>>) | undefined,
+  ageMaxMs = 60_000,
 ): Promise<LocalInstallation['log']> {
   const { probedAtMs } = evidence;
   const local = findLocal(evidence);
@@ -119,7 +118,7 @@ export async function readHostLog(
   if (read === undefined || etcd === undefined || !isRunning) {
     return undefined;
   }
-  if (before !== undefined && probedAtMs - before.readAtMs < logAgeMaxMs) {
+  if (before !== undefined && probedAtMs - before.readAtMs < ageMaxMs) {
     return before;
   }
   const reading = read().then(({ readLog }) => readLog(etcd));

@@ -10,14 +10,13 @@ import {
 import { isClusterResponding, listSplitCandidates } from '../../evidence/split-brain/sides.js';
 import { type ReadHost, settleHost } from '../host/host-report.js';
 
-const ageMaxMs = 60_000;
-
-/** Looks for a second cluster once a minute, and whenever the members have changed. */
+/** Looks for a second cluster after `ageMaxMs`, and whenever the members have changed. */
 export async function addSplitEvidence(
   evidence: ClusterEvidence,
   previous: ClusterEvidence | undefined,
   read: ReadHost | undefined,
   signal: AbortSignal,
+  ageMaxMs = 60_000,
 ): Promise<ClusterEvidence> {
   const view = chooseView(evidence);
   const hasCandidates = findHostEtcd(evidence) !== undefined || listSplitCandidates(evidence).length > 0;

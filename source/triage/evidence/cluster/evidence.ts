@@ -149,6 +149,7 @@ export interface QuorumRead {
   readonly latencyMs: number;
   /** No member had a later revision when the read began. Undefined when this user may not read the key. */
   readonly revision?: number | undefined;
+  readonly term?: number | undefined;
 }
 
 /** A cluster as it was seen last, or as its data on this host shows it. */

@@ -12,7 +12,7 @@ import type {
 } from './evidence.js';
 import { findLeader, isInconclusive, isRunning, isUnstarted, memberLabel } from './responding-members.js';
 
-/** Ten minutes of samples, at one probe every two seconds. */
+/** At least ten minutes of samples, at up to one probe every two seconds. */
 const samplesMax = 300;
 const changesMax = 50;
 /** Four hours of sizes, the time that etcd's own alert rules look back. */

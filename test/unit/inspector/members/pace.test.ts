@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { setImmediate } from 'node:timers/promises';
 import type { Services } from '../../../../source/inspector/effects/services.js';
+import { sharedTicks } from '../../../../source/inspector/effects/shared-ticks.js';
 import { runMembersEffect } from '../../../../source/inspector/members/effects/run.js';
 import { collectEvidenceRepeatedly } from '../../../../source/triage/collect/collect-repeatedly.js';
 import { probes } from '../../../../source/triage/collect/probe-list.js';
@@ -16,7 +17,7 @@ test('a command runs each probe of the list once', async (t) => {
   assert.deepEqual(new Set(reads.map(({ mock }) => mock.callCount())), new Set([1]));
 });
 
-test('the inspector gives its first verdict before any probe, and checks a cluster at rest once a minute', async (t) => {
+test('the inspector gives its first verdict before any probe, and checks this host once a minute, or less often at rest', async (t) => {
   const reads = probes.map((probe) => t.mock.method(probe, 'read', async () => ({})));
   let nowMs = 1_000;
   const services: Services = {
@@ -45,4 +46,9 @@ test('the inspector gives its first verdict before any probe, and checks a clust
   assert.equal(countSlowRuns(), 3, 'two checks of the host, and one count of the leases');
   await refresh(true);
   assert.equal(countSlowRuns(), 5, 'the operator has asked for a refresh');
+  sharedTicks(services).isAtRest = true;
+  while (nowMs < 300_000) {
+    await refresh();
+  }
+  assert.equal(countSlowRuns(), 6, 'one check of the host in 200 s at rest');
 });

@@ -7,6 +7,7 @@ import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { type Screen, startMs, withScreen } from '../../../support/inspector/harness.js';
+import { troubledCluster } from '../../../support/inspector/troubled-cluster.js';
 import { readyStatus, replica, stuckRollout } from '../../../support/kubernetes/workloads.js';
 
 test('a change in one pane does not recompute the others', async (context) => {
@@ -42,8 +43,17 @@ async function measureClockLag(screen: Screen, seconds: number): Promise<readonl
   return lags;
 }
 
-test('an idle screen is drawn every few seconds, and every second again after a key', async () => {
+test('an idle screen of a healthy cluster is drawn every twelve seconds', async () => {
   await withScreen({ client: new FakeClient(demoCluster).up() }, async (screen) => {
+    await screen.advance(30_000);
+    const lags = await measureClockLag(screen, 24);
+    assert.ok(Math.max(...lags) <= 11, `${lags}`);
+    assert.equal(lags.filter((lag) => lag === 0).length, 2, `${lags}`);
+  });
+});
+
+test('an idle screen with a problem is drawn every few seconds, and every second again after a key', async () => {
+  await withScreen({ client: new FakeClient(troubledCluster(startMs)).up() }, async (screen) => {
     await screen.advance(30_000);
     const lags = await measureClockLag(screen, 20);
     assert.ok(Math.max(...lags) <= 5, `${lags}`);
