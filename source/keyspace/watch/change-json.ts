@@ -68,7 +68,7 @@ const circumstanceFields = ({ notes, hasLeft, noise, isReplayed, writtenAfterMs 
   field('leftSelection', hasLeft) +
   field('noise', noise) +
   (isReplayed ? ',"replayed":true' : '') +
-  (writtenAfterMs === undefined ? '' : `,"writtenAfter":"${formatWriteTime(writtenAfterMs)}"`);
+  field('writtenAfter', writtenAfterMs === undefined ? undefined : formatWriteTime(writtenAfterMs));
 
 /** The change in words, and who made it. */
 const decodedFields = (change: LoggedChange): string =>
