@@ -19,6 +19,7 @@ import type { UndoProof } from '../plans/undo-proof.js';
 import type { KeySelection } from '../plans/undoable.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { type ChangeWork, createKeysStep, describeBatches } from './apply-changes.js';
+import { sealedChangesMin } from './batch-seal.js';
 import {
   type ChangeIdentity,
   findClusterOfRun,
@@ -234,7 +235,7 @@ async function findRun(
   const revisions = findRevisionsAround(proof, revision, now);
   const runs = listLoggedRuns(log, clusterId);
   const later = new LaterChanges(stored, {
-    ranges: coverParts(request.parts),
+    ranges: coverParts(request.parts, !proof.isComplete),
     revisions,
     proof,
     runs,
@@ -303,8 +304,10 @@ function findOtherCluster(
 /** Each range costs a watch, so more parts than this are replaced by their shared prefix. */
 const rangesMax = 100;
 
-function coverParts(parts: readonly KeySelection[]): KeyRanges {
-  if (parts.length > rangesMax) {
+/** @param readsSeals true if the order of a transaction's keys matters, which only a single watch shows */
+function coverParts(parts: readonly KeySelection[], readsSeals = false): KeyRanges {
+  const needsSeal = readsSeals && parts.filter(({ kind }) => kind === 'key').length >= sealedChangesMin;
+  if (parts.length > rangesMax || needsSeal) {
     const shared = parts.map(findSharedPrefix).reduce((one, other) => one.slice(0, sharedLength(one, other)));
     return { prefixes: [shared], keys: [] };
   }

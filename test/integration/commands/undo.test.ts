@@ -44,6 +44,8 @@ type Lines = readonly (readonly string[])[];
 
 /** A change of some dozen keys then takes several transactions. */
 const txnOpsMax = 16;
+/** A killed import of a few keys, whose only transaction nothing but its seal proves. */
+const killedImportSeed = 361_849_667;
 
 class Stage {
   readonly etcd: RunningEtcd;
@@ -252,8 +254,8 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
     await t.test(
       'restores generated keys after interrupted runs, and keeps the changes of others',
       async () => {
-        const first = testSeed();
-        for (let seed = first; seed < first + Number(process.env['ETCDSCOPE_SEEDS'] ?? 12); seed += 1) {
+        const length = Number(process.env['ETCDSCOPE_SEEDS'] ?? 12);
+        for (const seed of [...Array.from({ length }, (_, at) => testSeed() + at), killedImportSeed]) {
           const random = seededRandom(seed);
           const move = transferring('move');
           const changes = [
