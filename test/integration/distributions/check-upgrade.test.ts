@@ -5,10 +5,12 @@ import { spawnSync } from 'node:child_process';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { describe, type TestContext, test } from 'node:test';
 import { editDatabase } from '../../../node-core/formats/bbolt/edit.js';
+import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
 import { crc32c } from '../../../node-core/formats/checksum/crc32c.js';
 import { realDisk } from '../../../node-core/ports/real-disk.js';
 import { Snapshot } from '../../../proto/generated/raftpb.js';
 import * as snappb from '../../../proto/generated/snappb.js';
+import { collect } from '../../support/collect.js';
 import { findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { createUpgradedHost } from '../../support/hosts/upgraded-host.js';
 
@@ -21,6 +23,17 @@ async function listStops(host: Host, version: string): Promise<readonly string[]
   const { code, stops } = await host.judge('check', 'upgrade', version);
   assert.equal(code === 2, stops.length > 0);
   return stops.map((finding) => finding.code);
+}
+
+async function readMemberBuckets(path: string) {
+  const bytes = await readFile(path);
+  const read = async (offset: number, length: number) => bytes.subarray(offset, offset + length);
+  const database = await openDatabase({ size: bytes.length, read });
+  const buckets = ['members', 'members_removed'].map(async (name) => {
+    const pages = await collect((await database.findBucket(name))?.entries() ?? assert.fail(name));
+    return [name, pages.flat()] as const;
+  });
+  return new Map(await Promise.all(buckets));
 }
 
 /** A crash between the file of a snapshot and its record in the WAL leaves such a file. */
@@ -111,8 +124,19 @@ describe('check upgrade', { concurrency: 2 }, () => {
     await rm(host.dataDirectory, { recursive: true });
     const restore = [`--data-dir=${host.dataDirectory}`, '--initial-cluster-token=again', ...host.identity];
     await host.etcdctl('3.4', 'snapshot', 'restore', `${host.root}/s.db`, ...restore);
+    await host.restart('3.4');
+    await host.finishUpgrade('3.4');
+    await host.stop();
+    const database = `${host.dataDirectory}/member/snap/db`;
+    const leftOver = await readMemberBuckets(database);
     await host.restart('3.5');
     await host.finishUpgrade('3.5');
+    assert.deepEqual(await listStops(host, '3.6'), [], 'etcd 3.5.26 and later repair the database');
+
+    // An older 3.5 leaves these buckets as they were.
+    await host.stop();
+    const file = await realDisk.open(database, 'read-write');
+    await editDatabase(file, { replaced: leftOver }).finally(() => file.close());
     assert.deepEqual(await listStops(host, '3.6'), ['upgrade-left-over-members']);
 
     const readAdvice = async () =>
@@ -120,10 +144,9 @@ describe('check upgrade', { concurrency: 2 }, () => {
     await host.restart('3.6');
     assert.equal((await host.etcdctl('3.6', 'member', 'list')).trim().split('\n').length, 2);
     const early = await readAdvice();
-    assert.match(early?.next ?? '', /do not remove them yet.*--snapshot-count=1/u);
+    assert.match(early?.next ?? '', /do not remove them yet.*Restart m1, then/u);
     const id = /\(([\da-f]+)\)/u.exec(early?.evidence ?? '')?.[1] ?? '';
     assert.match((await host.scope('member', 'remove', id, '--yes')).stderr, /would crash/u);
-    await host.restart('3.6', ['--snapshot-count=1']);
     await host.restart('3.6');
     assert.match(
       (await readAdvice())?.commands.join() ?? '',
