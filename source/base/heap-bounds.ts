@@ -17,7 +17,7 @@ const youngBytesMax = 8_000_000;
  * lets it grow to several times their size, and the process never returns that memory.
  */
 const oldGrowthPercent = 40;
-const restGrowthPercent = 20;
+const restGrowthPercent = 30;
 
 /** Buffers count as growth. With 40 % of its small heap, a transfer spends half of its CPU time on collections. */
 const transferGrowthPercent = 200;

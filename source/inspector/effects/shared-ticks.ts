@@ -24,7 +24,7 @@ const idleRedrawMs = 6_000;
 const restRedrawMs = 12_000;
 
 /** At rest, the checks of this host and of the stored values are this much rarer. */
-const restPauseFactor = 3;
+const restPauseFactor = 5;
 
 const isRenewal = ({ kv }: Event): boolean =>
   kv !== undefined && kv.version > 1 && isInLeaseDirectory(fromBytes(kv.key));

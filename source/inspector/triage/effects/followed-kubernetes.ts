@@ -72,7 +72,7 @@ const floodPause = { forChangeMs: 0.5, maxMs: 5_000 } as const;
  * The pause between two verdicts while a healthy control plane only renews its leases. Even at rest, a lease that
  * stops takes longer to expire: 15 s by default for a controller, and 40 s for a node.
  */
-const quietPauseMs = 3_000;
+const quietPauseMs = { usual: 3_000, atRest: 9_000 } as const;
 
 /**
  * Keeps the verdict about one Kubernetes up to date. It reads the objects once, and then takes their changes from the
@@ -149,7 +149,7 @@ export class FollowedKubernetes {
       this.#gaps.length > 0 ||
       isHostApiServerDown(evidence) ||
       evidence.components?.some(({ state }) => state !== 'healthy');
-    const { stretchPause } = sharedTicks(this.#services);
+    const { isAtRest, stretchPause } = sharedTicks(this.#services);
     if (
       nowMs - this.#hostAskedMs >=
       (isTroubled ? hostAgeMaxMs.troubled : stretchPause(hostAgeMaxMs.usual))
@@ -163,7 +163,7 @@ export class FollowedKubernetes {
     const isQuiet = this.#hasOnlyRenewals && !this.#isCritical && !isTroubled;
     const pauseMs = Math.max(
       floodMs,
-      isQuiet ? stretchPause(quietPauseMs) : 0,
+      isQuiet ? quietPauseMs[isAtRest ? 'atRest' : 'usual'] : 0,
       pauseForNodeMs * evidence.nodeLeases.read,
     );
     if (wasSilent || nowMs - this.#judgedMs >= pauseMs) {

@@ -47,8 +47,8 @@ test('the inspector gives its first verdict before any probe, and checks this ho
   await refresh(true);
   assert.equal(countSlowRuns(), 5, 'the operator has asked for a refresh');
   sharedTicks(services).isAtRest = true;
-  while (nowMs < 300_000) {
+  while (nowMs < 420_000) {
     await refresh();
   }
-  assert.equal(countSlowRuns(), 6, 'one check of the host in 200 s at rest');
+  assert.equal(countSlowRuns(), 6, 'one check of the host in 320 s at rest');
 });
