@@ -19,10 +19,8 @@ export async function lock(context: Context): Promise<void> {
     throw badArguments('lock takes a lock name argument and an optional command to execute');
   }
   const stopped = command.length === 0 ? '' : ' The command is stopped: check how far it got.';
-  const expiry = isDropIn(context)
-    ? 'session expired'
-    : `the lock ${safeText(name)} is lost, and another client may hold it: ${lossReasons}.${stopped} To outlast a longer outage of etcd, raise --ttl`;
-  const place = { name, value: '', ttl: context.flags.int('ttl'), expiry };
+  const loss = `the lock ${safeText(name)} is lost, and another client may hold it: ${lossReasons}.${stopped} To outlast a longer outage of etcd, raise --ttl`;
+  const place = { name, value: '', ttl: context.flags.int('ttl'), expiry: 'session expired', loss };
   await holdFirstPlace(
     context,
     place,
@@ -49,10 +47,8 @@ export async function elect(context: Context): Promise<void> {
     );
   }
   if (value !== undefined) {
-    const expiry = isDropIn(context)
-      ? 'elect: session expired'
-      : `this candidate has lost its place in ${safeText(name)}, and another client may lead: ${lossReasons}. Campaign again`;
-    return holdFirstPlace(context, { name, value, ttl: 0, expiry });
+    const loss = `this candidate has lost its place in ${safeText(name)}, and another client may lead: ${lossReasons}. Campaign again`;
+    return holdFirstPlace(context, { name, value, ttl: 0, expiry: 'elect: session expired', loss });
   }
   const cluster = await connectWithWarnings(context);
   const key = argumentBytes(`${name}/`);
@@ -79,8 +75,10 @@ interface Place {
   readonly value: string;
   /** Seconds; 0 for the default. */
   readonly ttl: number;
-  /** The message for a lost session. */
+  /** etcdctl's message for a lost session. */
   readonly expiry: string;
+  /** Our message if the session ends after it has reached the first place. */
+  readonly loss: string;
 }
 
 /** Waits for the lock or the leadership, and keeps it during `work`. Without work it prints the key, and waits for a signal. */
@@ -103,6 +101,7 @@ async function holdFirstPlace(
     void context
       .warn(`waiting for ${keyText(key)}, which holds ${safeText(place.name)}`)
       .catch(() => undefined);
+  let { expiry } = place;
   try {
     const holding = await campaign(
       session,
@@ -112,6 +111,7 @@ async function holdFirstPlace(
       // etcdctl waits silently.
       isDropIn(context) ? undefined : nameHolder,
     ).catch(failWaiting);
+    expiry = isDropIn(context) ? expiry : place.loss;
     await cluster.record('done', { key: keyText(holding.key) }, holding.response.header?.clusterId ?? 0n);
     if (work !== undefined) {
       return await whileHolding(context, session, holding, (lost) => work(holding, lost));
@@ -126,7 +126,7 @@ async function holdFirstPlace(
     });
     await holding.release();
   } catch (error) {
-    throw error instanceof SessionExpiredError ? generalError(place.expiry) : error;
+    throw error instanceof SessionExpiredError ? generalError(expiry) : error;
   } finally {
     await session.close();
   }
