@@ -325,7 +325,8 @@ for (const name of [...streaming, ...etcdVersions.filter((version) => !streaming
           seen.push(key);
           bytes += value?.length ?? 0;
         }
-        if (isCompacted || seen.length < 500 || scan.done) {
+        // Later pages may have been read ahead, so the compaction follows the first page.
+        if (isCompacted) {
           continue;
         }
         isCompacted = true;
@@ -336,9 +337,7 @@ for (const name of [...streaming, ...etcdVersions.filter((version) => !streaming
       for (const key of sizes.keys()) {
         assert.ok(seen.includes(key), key);
       }
-      const shifts = streaming.includes(name) ? Math.min(1, scan.shifts.length) : Number(isCompacted);
-      assert.equal(scan.shifts.length, shifts);
-      assert.ok(isCompacted || streaming.includes(name), 'only a stream has these keys in one page');
+      assert.equal(scan.shifts.length, 1);
       if (withValues) {
         assert.ok(bytes >= [...sizes.values()].reduce((sum, size) => sum + size, 0));
       }
