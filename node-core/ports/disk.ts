@@ -35,8 +35,9 @@ export interface DiskFile {
   writeSynced(offset: number, bytes: Uint8Array): Promise<void>;
   /**
    * Extends the file to at least `length` bytes, by writing zeros. Later syncs then need not write metadata.
+   * @param zerosFrom the file holds only zeros from here on; they are written again if the file has a hole
    */
-  allocate(length: number): Promise<void>;
+  allocate(length: number, zerosFrom?: number): Promise<void>;
   truncate(length: number): Promise<void>;
   close(): Promise<void>;
 }

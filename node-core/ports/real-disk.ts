@@ -16,6 +16,7 @@ const openFlags = { read: readFlags, 'read-write': 'r+', create: 'w+' } as const
 /** The largest file that is read whole is a Raft snapshot with etcd's v2 store. */
 const wholeFileBytesMax = 1_000_000_000;
 
+const statBlockBytes = 512;
 const zeros = new Uint8Array(1 << 20);
 
 /** The machine's disk. Every call, including a sync, runs on libuv's thread pool. */
@@ -115,8 +116,10 @@ class RealFile implements DiskFile {
   /**
    * Writes zeros instead of leaving a hole, because later syncs only save the metadata if the blocks exist.
    */
-  async allocate(length: number): Promise<void> {
-    for (let offset = await this.size(); offset < length; offset += zeros.length) {
+  async allocate(length: number, zerosFrom = length): Promise<void> {
+    const { size, blocks } = await this.#handle.stat();
+    const hasHole = blocks * statBlockBytes < size;
+    for (let offset = hasHole ? Math.min(zerosFrom, size) : size; offset < length; offset += zeros.length) {
       await this.write(offset, zeros.subarray(0, Math.min(zeros.length, length - offset)));
     }
   }

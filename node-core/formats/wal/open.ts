@@ -39,7 +39,8 @@ export async function createWal(
   let file: DiskFile;
   try {
     await disk.makeDirectory(directory);
-    file = await new ReservedSegment(disk, directory, segmentBytes).publish(encoder.bytes, name);
+    const reserved = new ReservedSegment(disk, directory, segmentBytes, options.isSparse);
+    file = await reserved.publish(encoder.bytes, name);
     await disk.syncDirectory(directory);
   } catch (error) {
     throw new WalWriteError(join(directory, name.file), 0, error);
@@ -93,12 +94,13 @@ async function resumeWal(
     encoder.segmentHead(metadata, hardState);
     await file.write(0, encoder.bytes);
   }
-  await file.allocate(segmentBytes);
+  const offset = log.end.offset + encoder.bytes.length;
+  await file.allocate(segmentBytes, offset);
   await file.sync();
   return new FileWal(disk, directory, metadata, segmentBytes, {
     file,
     segments: log.segments,
-    offset: log.end.offset + encoder.bytes.length,
+    offset,
     crc: encoder.crc,
     state: { lastIndex: log.builder.lastIndex, hardState },
   });

@@ -10,12 +10,14 @@ export class ReservedSegment {
   readonly #disk: Disk;
   readonly #directory: string;
   readonly #bytes: number;
+  readonly #isSparse: boolean;
   #reserving: Promise<DiskFile> | undefined;
 
-  constructor(disk: Disk, directory: string, bytes: number) {
+  constructor(disk: Disk, directory: string, bytes: number, isSparse = false) {
     this.#disk = disk;
     this.#directory = directory;
     this.#bytes = bytes;
+    this.#isSparse = isSparse;
   }
 
   /** Begins to reserve the space, unless that has begun. `publish` reports the errors. */
@@ -63,7 +65,7 @@ export class ReservedSegment {
   async #reserve(): Promise<DiskFile> {
     const file = await this.#disk.open(this.#path, 'create');
     try {
-      await file.allocate(this.#bytes);
+      await (this.#isSparse ? file.truncate(this.#bytes) : file.allocate(this.#bytes));
       await file.sync();
       return file;
     } catch (error) {

@@ -57,4 +57,9 @@ export interface TornTail {
 export interface WalOptions {
   /** Size reserved for a segment. Once a segment reaches it, the next one begins. etcd uses 64 MB. */
   readonly segmentBytes?: number;
+  /**
+   * True to create the first segment with a hole in place of its zeros, for a WAL that is closed at once. etcd and
+   * `openWal` allocate the unused part of the newest segment when they open it.
+   */
+  readonly isSparse?: boolean;
 }

@@ -140,7 +140,7 @@ async function fillMember(
   const place = placeOf(cluster);
   // Check this first, so that a file which is not a database is refused before anything is written.
   await openDatabase(options.database);
-  // The disk fills the WAL's segment while the CPU hashes and checks the database.
+  // The disk syncs the WAL while the CPU hashes and checks the database.
   const [contents] = await awaitAll(
     makeDatabase(join(snapshots, 'db'), place, options),
     makeLog(walDirectory, place, options),
@@ -282,7 +282,7 @@ function sortEntries(entries: readonly DatabaseEntry[]): DatabaseEntry[] {
 async function makeLog(directory: string, place: SnapshotPlace, options: RestoreOptions): Promise<void> {
   const { disk, cluster, memberId } = options;
   const metadata = Metadata.encode({ nodeID: memberId, clusterID: cluster.id });
-  const wal = await createWal(disk, directory, metadata);
+  const wal = await createWal(disk, directory, metadata, { isSparse: true });
   try {
     const vote = cluster.members[0]?.id ?? 0n;
     const hardState = HardState.create({ term: place.term, vote, commit: place.index });

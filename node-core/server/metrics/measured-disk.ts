@@ -25,7 +25,7 @@ function measureFile(file: DiskFile, clock: Clock, durations: Histogram, activit
       activity.walWriteBytes += bytes.length;
       return file.write(offset, bytes);
     },
-    allocate: (length) => file.allocate(length),
+    allocate: (length, zerosFrom) => file.allocate(length, zerosFrom),
     truncate: (length) => file.truncate(length),
     close: () => file.close(),
     async sync() {

@@ -46,7 +46,8 @@ function guardFile(file: DiskFile, size: number, guard: WriteGuard): DiskFile & 
     write,
     append: (data) => write(end, typeof data === 'string' ? Buffer.from(data) : data),
     writeSynced: (offset, bytes) => grow(offset, bytes.length, () => file.writeSynced(offset, bytes)),
-    allocate: (length) => grow(end, Math.max(0, length - end), () => file.allocate(length)),
+    allocate: (length, zerosFrom) =>
+      grow(end, Math.max(0, length - end), () => file.allocate(length, zerosFrom)),
     truncate: (length) => {
       end = length;
       return file.truncate(length);
