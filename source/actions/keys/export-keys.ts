@@ -4,6 +4,7 @@ import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.
 import { safeText } from '../../base/text/safe-text.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
 import { writeUserFile } from '../../etcd/files/user-file.js';
+import { writeChunks } from '../../etcd/files/write-chunks.js';
 import { guardPath } from '../../etcd/files/write-guard.js';
 import { describeMissing, type KeySet } from '../edit/selection.js';
 import { formatFileEnd, formatFileKeys, formatFileStart, keyFileBytesMax } from './key-file.js';
@@ -46,18 +47,18 @@ export async function exportKeys(ports: KeysPorts, request: ExportRequest): Prom
   }
   try {
     let written = 0;
-    const bytes = await writeUserFile(path, overwrites ? 'replace' : 'new', async (file) => {
-      await file.append(formatFileStart(revision));
-      for await (const page of scanSelectedPages(ports, selection, {
-        revision,
-        withValues: true,
-        isPast: true,
-      })) {
-        await file.append(formatFileKeys(page, written === 0));
+    async function* formatFile(): AsyncGenerator<Uint8Array> {
+      yield Buffer.from(formatFileStart(revision));
+      const start = { revision, withValues: true, isPast: true };
+      for await (const page of scanSelectedPages(ports, selection, start)) {
+        yield formatFileKeys(page, written === 0);
         written += page.length;
         ports.onProgress?.(`exported ${formatNumber(written)} of ${formatCount(count, 'key')}`);
       }
-      await file.append(formatFileEnd(written));
+      yield Buffer.from(formatFileEnd(written));
+    }
+    const bytes = await writeUserFile(path, overwrites ? 'replace' : 'new', async (file) => {
+      await writeChunks(formatFile(), file);
       return file.size();
     });
     const limit =

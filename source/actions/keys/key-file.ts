@@ -4,7 +4,6 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { exactUtf8OfFile } from '../../../node-core/shared/text-file.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
-import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import { JsonReader, type JsonScalar, nameField } from '../../base/text/json-reader.js';
 import { formatCount } from '../../base/text/quantities.js';
@@ -20,7 +19,8 @@ import type { KeysPorts } from './read-keys.js';
 /** An import holds the names of all keys in memory, and all bytes of a pipe. */
 export const keyFileBytesMax = 500_000_000;
 
-const toBase64 = (bytes: Uint8Array): string => bufferOf(bytes).toString('base64');
+/** Node's methods take any Uint8Array, which saves a Buffer for each key and value. */
+const toBase64 = (bytes: Uint8Array): string => Buffer.prototype.toString.call(bytes, 'base64');
 
 export const formatFileStart = (revision: number): string => `{"header":{"revision":${revision}},"kvs":[`;
 

@@ -59,3 +59,13 @@ test('no write is running when the failure of the stream is thrown', async (t) =
   assert.ok(writes.begun > 0);
   assert.equal(writes.ended, writes.begun);
 });
+
+test('the failure of a sync during the transfer is thrown, although later syncs would succeed', async (t) => {
+  const { file } = await openSlowFile(t);
+  async function* large() {
+    yield Buffer.alloc(30 << 20);
+  }
+  const failures = [new Error('the disk has failed')];
+  const sync = () => (failures.length > 0 ? Promise.reject(failures.pop()) : file.sync());
+  await assert.rejects(writeChunks(large(), { ...file, sync }), /the disk has failed/u);
+});
