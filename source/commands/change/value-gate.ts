@@ -8,8 +8,8 @@ export function mayShowValues({ flags, io }: Invocation): boolean {
   if (flags.has('show-secrets') || flags.has('dry-run')) {
     return true;
   }
-  const canPrompt = io.stdin.isTTY === true || io.screen !== undefined;
-  return canPrompt && !flags.has('yes') && !flags.has('confirm');
+  const isConfirmed = flags.has('yes') || flags.has('confirm');
+  return !isConfirmed && (io.stdin.isTTY === true || io.screen !== undefined);
 }
 
 /** Returns the plan as this command may print it. The keys and the sizes of their values always stay. */
