@@ -58,12 +58,19 @@ export async function showStatus(
     signal: io.signal,
     nowMs: io.now,
   };
-  const withHost = await probeCluster(ports, undefined, { split: 'always' });
+  const metrics = new MetricsReader(ports);
+  // The members produce their metrics while this host is examined.
+  let readingMetrics: Promise<unknown> | undefined;
+  const onClusterProbed = (probed: ClusterEvidence): void => {
+    readingMetrics = metrics.addMetrics(probed).catch(() => undefined);
+  };
+  const withHost = await probeCluster({ ...ports, onClusterProbed }, undefined, { split: 'always' });
   const recalled =
     readHost === undefined
       ? withHost
       : await new LocalEvidence({ environment: io.env, endpoints: client.endpoints }).add(withHost);
-  const evidence = await new MetricsReader(ports).addMetrics(recalled);
+  await readingMetrics;
+  const evidence = await metrics.addMetrics(recalled);
   // A cancelled probe says nothing about its member.
   io.signal.throwIfAborted();
   await createPrinter({ flags, io }, 'table').print(describeStatus(evidence));

@@ -14,6 +14,8 @@ import { addStartEvidence } from './start/add-start.js';
 export interface ObservePorts extends ProbePorts {
   /** Reads this host's files, which show its member, the quota and the disks. Without it only the cluster is probed. */
   readonly readHost?: ReadHost | undefined;
+  /** Gets the responses of the cluster before this host is examined. */
+  readonly onClusterProbed?: (evidence: ClusterEvidence) => void;
 }
 
 interface ProbeOptions {
@@ -51,6 +53,7 @@ export async function probeCluster(
   const probed = await collect(startedRead);
   const kept = isFresh ? undefined : previous;
   const readFirst = report === undefined ? readHost : () => report;
+  ports.onClusterProbed?.(probed);
   const first = await addHostReport(probed, kept, readFirst);
   // A member that was just stopping may have applied more after the others were asked.
   const mayBeAhead =

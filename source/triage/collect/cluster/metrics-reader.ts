@@ -31,6 +31,8 @@ interface MetricsState {
   readonly result: ProbeResult<MemberMetrics>;
   /** The readings so far, the oldest first. They are kept after a failure. */
   readonly readings: readonly MetricsReading[];
+  /** The URLs that have all failed, if `result` is a failure. */
+  readonly failedUrls?: readonly string[];
   readonly dueMs: number;
   readonly liveDueMs: number;
   readonly load: LoadHistory;
@@ -81,12 +83,15 @@ export class MetricsReader {
     }
     const known = this.#known.get(id);
     const soonMs = this.#ports.nowMs() + slackMs;
-    const isDue = known === undefined || (isNow === true && known.result.known) || known.dueMs <= soonMs;
+    const urls = [endpoint, ...(findLocalOf(evidence, member)?.etcd?.metricsUrls ?? [])];
+    // This host's files may have been read after the failure.
+    const hasNewUrl = urls.slice(1).some((url) => known?.failedUrls?.includes(url) === false);
+    const isDue =
+      known === undefined || hasNewUrl || (isNow === true && known.result.known) || known.dueMs <= soonMs;
     const running = this.#running.get(id);
     if (running !== undefined || !(isDue || (isLive === true && known.liveDueMs <= soonMs))) {
       return running ?? Promise.resolve();
     }
-    const urls = [endpoint, ...(findLocalOf(evidence, member)?.etcd?.metricsUrls ?? [])];
     const reading = this.#read(id, urls, isDue).finally(() => this.#running.delete(id));
     this.#running.set(id, reading);
     return reading;
@@ -113,7 +118,7 @@ export class MetricsReader {
       this.#known.set(id, { result, readings: value.readings, dueMs: nowMs + everyMs, liveDueMs, load });
     } else {
       const dueMs = hasTimedOut(page) ? liveDueMs : nowMs + retryMs;
-      this.#known.set(id, { result: page, readings, dueMs, liveDueMs, load });
+      this.#known.set(id, { result: page, failedUrls: urls, readings, dueMs, liveDueMs, load });
     }
   }
 

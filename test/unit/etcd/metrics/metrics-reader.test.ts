@@ -6,6 +6,7 @@ import { collectEvidence } from '../../../../source/triage/collect/cluster/read-
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
+import { etcdOf } from '../../../support/triage/logs/host-logs.js';
 
 /** A scripted cluster whose metrics can fail or hang, and a clock that the test moves. */
 class MeteredCluster extends FakeClient {
@@ -154,4 +155,17 @@ test('a page that times out is asked for again soon, and the next page covers it
     first?.loadSamples?.map(({ figures }) => figures?.seconds),
     [24],
   );
+});
+
+test("a failure is not kept once this host's files name another URL for the member", async () => {
+  const { cluster, reader } = start();
+  cluster.answer = 'failure';
+  const probed = await cluster.look(reader);
+  const [{ peerUrls = [], endpoint } = {}] = probed.members;
+  const etcd = { ...etcdOf(), peerUrls, metricsUrls: ['http://127.0.0.1:2381'] };
+  const withHost = { ...probed, installations: [{ etcd }] };
+  cluster.asked = [];
+  await reader.addMetrics(withHost);
+  await reader.addMetrics(withHost);
+  assert.deepEqual(cluster.asked, [endpoint, 'http://127.0.0.1:2381']);
 });
