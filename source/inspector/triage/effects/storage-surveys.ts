@@ -18,7 +18,6 @@ import type { RuleId } from '../../../triage/result/rule-id.js';
 import { getBackgroundReads } from '../../effects/background-reads.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
-import { sharedTicks } from '../../effects/shared-ticks.js';
 import { createSleep } from '../../effects/sleep.js';
 
 /**
@@ -186,8 +185,9 @@ class StorageSurveys {
     );
     // Values of a KMS use more of the budget than their number shows.
     const isSpent = kinds.some((kind) => kind.problem === undefined && !isReadWhole(kind));
-    const leastMs = sharedTicks(this.#services).stretchPause(pauseMs.least);
-    return this.#services.nowMs() - atMs < Math.max(leastMs, (isSpent ? 1 : share) * pauseMs.ofWholeBudget);
+    return (
+      this.#services.nowMs() - atMs < Math.max(pauseMs.least, (isSpent ? 1 : share) * pauseMs.ofWholeBudget)
+    );
   }
 }
 
