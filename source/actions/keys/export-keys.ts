@@ -1,4 +1,5 @@
 import { lstat } from 'node:fs/promises';
+import { awaitAll } from '../../../node-core/shared/await-all.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -33,15 +34,10 @@ export interface ExportResult {
 export async function exportKeys(ports: KeysPorts, request: ExportRequest): Promise<ExportResult> {
   const { selection, path, overwrites } = request;
   const name = safeText(path);
-  // This comes first, so that --overwrite is never suggested for a file of a member.
-  await guardPath(path);
-  const existing = await lstat(path).catch(() => undefined);
-  if (existing !== undefined && !(overwrites && existing.isFile())) {
-    throw new ExpectedError(
-      `${name} exists already${existing.isFile() ? '; name a new file, or replace it with the flag --overwrite of export' : ', and is no regular file; name a new file'}`,
-    );
-  }
-  const { count, revision } = await countSelected(ports.client, selection, ports.signal, request.revision);
+  const [, { count, revision }] = await awaitAll(
+    requireFreePath(request),
+    countSelected(ports.client, selection, ports.signal, request.revision),
+  );
   if (count === 0) {
     throw new ExpectedError(`${describeMissing(selection)}; no file was written`);
   }
@@ -74,5 +70,16 @@ export async function exportKeys(ports: KeysPorts, request: ExportRequest): Prom
       );
     }
     throw error;
+  }
+}
+
+async function requireFreePath({ path, overwrites }: ExportRequest): Promise<void> {
+  // This comes first, so that --overwrite is never suggested for a file of a member.
+  await guardPath(path);
+  const existing = await lstat(path).catch(() => undefined);
+  if (existing !== undefined && !(overwrites && existing.isFile())) {
+    throw new ExpectedError(
+      `${safeText(path)} exists already${existing.isFile() ? '; name a new file, or replace it with the flag --overwrite of export' : ', and is no regular file; name a new file'}`,
+    );
   }
 }
