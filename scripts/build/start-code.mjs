@@ -33,6 +33,7 @@ export const shortCommands = [
   ['get', '/config/limit'],
   ['ctl', 'get', '/config/limit'],
   ['status'],
+  ['watch', '/config/', '--rev', '1', '--max-events', '1', '-w', 'json'],
   ['del', '/config/limit', '--yes'],
 ];
 

@@ -8,6 +8,7 @@ import { deferExports } from './defer-exports.js';
 import { loadNativeModule, readProgramFile } from './program-files.js';
 
 declare const __ETCDSCOPE_BUILD__: string;
+declare const __ETCDSCOPE_IS_ONE_FILE__: boolean;
 /** The commands that `scripts/build/start-code.mjs` runs, to give them code of their own. */
 declare const __ETCDSCOPE_SHORT_COMMANDS__: readonly string[];
 
@@ -30,6 +31,12 @@ const firstWord = argv.find((argument) => /^[a-z][a-z-]*$/u.test(argument));
 
 /** A wrong guess only makes the start slower. */
 const shortCommand = __ETCDSCOPE_SHORT_COMMANDS__.find((name) => name === firstWord);
+
+/**
+ * A program that runs for long loads its imports at once, because an upgrade may remove their files meanwhile. The
+ * executable keeps its own file open.
+ */
+const defersImports = shortCommand !== undefined && (shortCommand !== 'watch' || __ETCDSCOPE_IS_ONE_FILE__);
 
 const code = new CompiledCode({
   shipped: (file) => readProgramFile(`parts/${file}`),
@@ -88,9 +95,8 @@ function requireFirst(id: string): unknown {
   if (kind === 'part') {
     return loadPart(part, chunk);
   }
-  // A program that runs for long loads its imports at once, because an upgrade may remove their files meanwhile.
   const load = () => requireFromPart(`part:${part}/${chunk}`) as object;
-  return shortCommand === undefined ? load() : deferExports(load);
+  return defersImports ? deferExports(load) : load();
 }
 
 /** Linux has one native module for each C library. */

@@ -14,7 +14,7 @@ const rounds = chooseRounds(5);
 const settleMs = 45_000;
 /** New workloads change a pod every second. By then the kubelet retries a failing container only every five minutes. */
 const backOffMs = 330_000;
-/** At rest, the inspector examines the host and the stored values every five minutes. The window has that once. */
+/** At rest, the inspector examines the host every five minutes. The window has that once. */
 const restMs = 300_000;
 
 const peerCommand = 'k9s -n shop -c pods --splashless';
