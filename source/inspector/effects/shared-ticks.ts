@@ -23,7 +23,7 @@ const idleRedrawMs = 6_000;
 /** At rest, they are drawn as often as the metrics are read. */
 const restRedrawMs = 12_000;
 
-/** At rest, the checks of this host and of the stored values are this much rarer. */
+/** At rest, the checks of this host are this much rarer. */
 const restPauseFactor = 5;
 
 const isRenewal = ({ kv }: Event): boolean =>
