@@ -5,13 +5,12 @@ import { spawnSync } from 'node:child_process';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { describe, type TestContext, test } from 'node:test';
 import { editDatabase } from '../../../node-core/formats/bbolt/edit.js';
-import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
 import { crc32c } from '../../../node-core/formats/checksum/crc32c.js';
 import { realDisk } from '../../../node-core/ports/real-disk.js';
 import { Snapshot } from '../../../proto/generated/raftpb.js';
 import * as snappb from '../../../proto/generated/snappb.js';
-import { collect } from '../../support/collect.js';
 import { findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { saveMemberBuckets } from '../../support/etcd/old-member-buckets.js';
 import { createUpgradedHost } from '../../support/hosts/upgraded-host.js';
 
 const haveAll = (t: TestContext): boolean =>
@@ -23,17 +22,6 @@ async function listStops(host: Host, version: string): Promise<readonly string[]
   const { code, stops } = await host.judge('check', 'upgrade', version);
   assert.equal(code === 2, stops.length > 0);
   return stops.map((finding) => finding.code);
-}
-
-async function readMemberBuckets(path: string) {
-  const bytes = await readFile(path);
-  const read = async (offset: number, length: number) => bytes.subarray(offset, offset + length);
-  const database = await openDatabase({ size: bytes.length, read });
-  const buckets = ['members', 'members_removed'].map(async (name) => {
-    const pages = await collect((await database.findBucket(name))?.entries() ?? assert.fail(name));
-    return [name, pages.flat()] as const;
-  });
-  return new Map(await Promise.all(buckets));
 }
 
 /** A crash between the file of a snapshot and its record in the WAL leaves such a file. */
@@ -127,16 +115,14 @@ describe('check upgrade', { concurrency: 2 }, () => {
     await host.restart('3.4');
     await host.finishUpgrade('3.4');
     await host.stop();
-    const database = `${host.dataDirectory}/member/snap/db`;
-    const leftOver = await readMemberBuckets(database);
+    const restoreLeftOver = await saveMemberBuckets(`${host.dataDirectory}/member/snap/db`);
     await host.restart('3.5');
     await host.finishUpgrade('3.5');
     assert.deepEqual(await listStops(host, '3.6'), [], 'etcd 3.5.26 and later repair the database');
 
     // An older 3.5 leaves these buckets as they were.
     await host.stop();
-    const file = await realDisk.open(database, 'read-write');
-    await editDatabase(file, { replaced: leftOver }).finally(() => file.close());
+    await restoreLeftOver();
     assert.deepEqual(await listStops(host, '3.6'), ['upgrade-left-over-members']);
 
     const readAdvice = async () =>

@@ -1,5 +1,6 @@
 /** Members whose data and whose cluster disagree about who they are. */
 
+import { saveMemberBuckets } from '../../../support/etcd/old-member-buckets.js';
 import type { ListedMember } from '../checks/gateway.js';
 import type { Machine } from '../cluster.js';
 import type { Host } from '../hosts/host.js';
@@ -135,7 +136,9 @@ export const membershipFaults: readonly Fault[] = [
       await runEtcd(host, '3.4', '/tmp/old', oldFlags, /(?:is starting a new election.*){2}/su);
       await restore(host, '3.4', ['/tmp/old', restored], flags);
       await runEtcd(host, '3.4', restored, flags, /enabled capabilities for version 3\.4/u);
+      const restoreLeftOver = await saveMemberBuckets(host.locate(`${restored}/member/snap/db`));
       await runEtcd(host, '3.5', restored, flags, /cluster version is updated/u);
+      await restoreLeftOver();
       await installData(host, layout, restored);
       await host.run('rm -r /tmp/old');
     },
