@@ -87,6 +87,8 @@ export interface ConnectionTarget {
 export interface ConnectionRequest extends Invocation, FileRequest, HistoryRequest {
   /** True if the command says why etcd does not start, and so also runs where that fault prevents a connection. */
   readonly isDiagnosis?: boolean;
+  /** See `ResolveInputs`. */
+  readonly startsMember?: boolean;
   /** Replaces the prompt, for a command that connects several times. */
   readonly askPassword?: ((user: string) => Promise<string>) | undefined;
   /** True to connect as if no saved context were in use. */
@@ -310,7 +312,7 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
 }
 
 function resolveInvocation(request: ConnectionRequest): Promise<Resolved> {
-  const { flags, io, isDiagnosis, ignoresCurrentContext } = request;
+  const { flags, io, isDiagnosis, startsMember, ignoresCurrentContext } = request;
   const context = flags.get('context');
   return resolveConnection({
     flags,
@@ -322,6 +324,7 @@ function resolveInvocation(request: ConnectionRequest): Promise<Resolved> {
     openHost: () => openHost(io.env),
     readContexts: () => readContexts(contextsPath(io.env, userHome())),
     ignoresCurrentContext,
+    startsMember,
     probeLoopback,
     acceptsConnections,
     hasStartFault:

@@ -15,6 +15,7 @@ import { onThisHost, withoutCluster } from '../../messages/typed-command.js';
 import { type HostEtcd, type HostSqlStore, keyOf } from '../distributions/installation.js';
 import { supervisorOf } from '../distributions/registry.js';
 import { observeUnit } from '../distributions/supervisors/unit.js';
+import { avoidOtherHost } from './avoid-other-host.js';
 import { ConnectionError } from './connection-error.js';
 import { findContext, type SavedContexts, toConnectionDefaults } from './contexts/saved-context.js';
 import { findRegistryPlaces, type RegistryPlaces } from './discovery/api-server.js';
@@ -56,6 +57,8 @@ export interface ResolveInputs {
   readonly ignoresCurrentContext?: boolean | undefined;
   /** True to take the first local member of a cluster even if it is down, so that each run reaches the same member. */
   readonly keepsMember?: boolean | undefined;
+  /** True if the command may start this host's member. On a clone, that member would join the original's cluster. */
+  readonly startsMember?: boolean | undefined;
   /** The same command with sudo, for a user who may not read etcd's files. Undefined for root. */
   readonly sudoCommand?: string | undefined;
   /** Set for a caller without root. */
@@ -251,12 +254,13 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
   }
   if (discovery.found !== undefined) {
     const own = await preferLoopback(discovery.found, discovery.etcd, host);
+    const probing = { ...inputs, acceptsConnections: probeOnce(inputs.acceptsConnections) };
     return {
       ...found,
       ownMember: discovery.etcd,
       sqlStore: discovery.sqlStore,
-      ...((await avoidTakenAddress(own, discovery.etcd, host, inputs)) ??
-        (await resolveEndpoints(own, discovery, registry, inputs))),
+      ...((await avoidOtherHost(own, discovery.etcd, host, probing)) ??
+        (await resolveEndpoints(own, discovery, registry, probing))),
     };
   }
   const wantsTls = isGiven('cacert', 'cert', 'insecure-skip-tls-verify', 'tls-server-name');
@@ -336,28 +340,14 @@ const describeChosen = (chosen: ChosenInstance, { openHost }: ResolveInputs) => 
   readHost: (opened = openHost()) => chosen.readHost(opened),
 });
 
-/** Another cluster may respond at this host's old address. Only a diagnosis continues, with an endpoint that fails. */
-async function avoidTakenAddress(
-  { source, endpoints: [own], settings }: FoundEtcd,
-  etcd: HostEtcd | undefined,
-  host: HostFiles,
-  { acceptsConnections, hasStartFault }: ResolveInputs,
-): Promise<BareEndpoint | undefined> {
-  if (own === undefined || etcd === undefined || isLoopbackUrl(own)) {
-    return undefined;
-  }
-  const { isOfOtherHost } = await import('./discovery/taken-address.js');
-  if (!(await isOfOtherHost(own, etcd, host)) || !(await acceptsConnections(own))) {
-    return undefined;
-  }
-  const problem = `this host does not have the address of its etcd, and another host responds at ${own}`;
-  const endpoint = `${own.startsWith('https:') ? 'https' : 'http'}://${loopback}`;
-  if (hasStartFault === undefined || (await acceptsConnections(endpoint))) {
-    const advice = `name the cluster with --endpoints, or examine this host: ${renderForCaller(onThisHost('triage'))}`;
-    throw new ConnectionError(problem, 'other', advice);
-  }
-  const values = new Map([...settings, ['endpoints', endpoint] as const]);
-  return { defaults: { source, values }, source, notes: [`${problem}, so that address is not used`] };
+/** etcd logs each bare connection to a TLS port. */
+function probeOnce(probe: ResolveInputs['acceptsConnections']): ResolveInputs['acceptsConnections'] {
+  const results = new Map<string, Promise<boolean>>();
+  return (endpoint) => {
+    const result = results.get(endpoint) ?? probe(endpoint);
+    results.set(endpoint, result);
+    return result;
+  };
 }
 
 async function resolveInstance(
@@ -459,7 +449,7 @@ const hasExpiredCertificate = ({ etcd, files }: Discovery, nowMs: number): boole
   etcd !== undefined &&
   files.certificates.some((each) => !each.isUnused && findValidityState(each, nowMs) === 'expired');
 
-type BareEndpoint = Pick<Resolved, 'defaults' | 'source' | 'notes'>;
+export type BareEndpoint = Pick<Resolved, 'defaults' | 'source' | 'notes'>;
 
 const findOwnEndpoint = ({ etcd }: Discovery): string => etcd?.clientUrls[0] ?? `https://${loopback}`;
 

@@ -24,8 +24,8 @@ export interface KnownMembers {
   readonly clientUrls: readonly string[];
   /** Client URLs of this host's member. */
   readonly ownClientUrls: readonly string[];
-  /** True if this machine has the member's data, and no process is seen to use it. */
-  isOwnStopped?(): Promise<boolean>;
+  /** True if this machine has the member's data. */
+  readonly hasOwnData?: boolean;
   /** Decides whether a cluster that responds at one of `clientUrls` is this host's cluster. */
   recognize(cluster: RespondingCluster): Recognition;
 }

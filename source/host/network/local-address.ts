@@ -11,9 +11,20 @@ import { readEnvironment } from '../../base/current-run.js';
 import { readKernelFile } from '../kernel-files.js';
 import { readOutput } from '../programs.js';
 import { canonicalHost, isLoopback } from './address-syntax.js';
+import { resolveHost } from './resolve-host.js';
 
 /** True if a connection to the host stays on this machine: it is loopback, or the address of a link that is up. */
 export const isLocal = (host: string): boolean => isLoopback(host) || isOnInterface(host);
+
+/** Like `isLocal`, but also for a name. */
+export const leadsHere = async (host: string): Promise<boolean> =>
+  isLocal(host) || (await resolveHost(host)).some(isLocal);
+
+/** Unlike the negation of `leadsHere`, this is false for a name that cannot be resolved. */
+export async function leadsElsewhere(host: string): Promise<boolean> {
+  const addresses = isLocal(host) ? [] : await resolveHost(host);
+  return addresses.length > 0 && !addresses.some(isLocal);
+}
 
 /** The addresses of the links that are up. */
 export const listOwnAddresses = (): readonly string[] =>

@@ -19,7 +19,9 @@ const listSettings = (scheme: string) => ({
   INITIAL_CLUSTER: 'm1=http://10.9.0.1:2380',
 });
 
-async function startMember(host: NamespaceHost, settings: Readonly<Record<string, string>>, name: string) {
+type Settings = Readonly<Record<string, string>>;
+
+async function install(host: NamespaceHost, settings: Settings): Promise<void> {
   await mkdir(join(host.root, 'etc/systemd/system'), { recursive: true });
   await writeFile(
     join(host.root, 'etc/systemd/system/etcd.service'),
@@ -27,14 +29,20 @@ async function startMember(host: NamespaceHost, settings: Readonly<Record<string
   );
   const lines = Object.entries(settings).map(([setting, value]) => `ETCD_${setting}=${value}\n`);
   await writeFile(join(host.root, 'etc/etcd.conf'), lines.join(''));
-  const member = host.start('set -a; . /etc/etcd.conf; exec etcd');
+}
+
+const startEtcd = (host: NamespaceHost) => host.start('set -a; . /etc/etcd.conf; exec etcd');
+
+async function startMember(host: NamespaceHost, settings: Settings, name: string) {
+  await install(host, settings);
+  const member = startEtcd(host);
   const tls = 'CERT_FILE' in settings ? '--endpoints https://127.0.0.1:2379 --insecure-skip-tls-verify' : '';
   await eventuallySucceeds(`the ${name} takes a write`, () => host.run(`etcdctl ${tls} put who ${name}`));
   return member;
 }
 
 /** etcd derives the ids from the settings. Both members have the same revision and Raft index too. */
-async function startBoth(t: TestContext, settings: Readonly<Record<string, string>>) {
+async function startBoth(t: TestContext, settings: Settings) {
   const [first = assert.fail(), clone = assert.fail(), laptop = assert.fail()] = await createHosts(t, 3);
   const [ofOriginal, ofClone] = await Promise.all([
     startMember(first, settings, 'original'),
@@ -47,6 +55,20 @@ const backUp = (host: NamespaceHost, flags = ''): Promise<string> =>
   host.run(
     `dir=$(mktemp -d -p .); etcdscope snapshot save --dir $dir ${flags} && etcdscope get --file $dir/*.db who`,
   );
+
+async function assertRefusals(clone: NamespaceHost, ...more: readonly string[]): Promise<void> {
+  for (const command of [
+    'snapshot save --dir .',
+    'defrag --yes',
+    'put who clone --yes',
+    'get who',
+    ...more,
+  ]) {
+    const { code, output } = await clone.start(`etcdscope ${command}`).ended;
+    assert.notEqual(code, 0, output);
+    assert.match(output, /may be a clone.*10\.9\.0\.1:2379.*--endpoints/su);
+  }
+}
 
 test('commands for a clone leave the original alone', async (t) => {
   if (!haveEtcd(t, '3.6')) {
@@ -67,16 +89,11 @@ test('commands for a clone leave the original alone', async (t) => {
   assert.match(output, /another\s+etcd\s+with\s+the\s+same\s+ids/u);
   assert.doesNotMatch(output, /torn-wal/u);
 
-  await ofClone.kill();
-  for (const command of [
-    'snapshot save --dir .',
-    'defrag --yes',
-    'put who clone --yes',
-    'compact 2 --yes',
-    'triage',
-  ]) {
-    const ended = await clone.start(`etcdscope ${command}`).ended;
-    assert.notEqual(ended.code, 0, ended.output);
+  for (const silence of [ofClone.freeze, ofClone.kill]) {
+    await silence();
+    await assertRefusals(clone);
+    const triage = await clone.start('etcdscope triage').ended;
+    assert.match(triage.output, /may be a clone.*(?:process-frozen|no-member-responds)/su);
   }
   assert.doesNotMatch(ofOriginal.output(), /defragmenting|sending database snapshot/u);
 });
@@ -97,6 +114,61 @@ test("a clone whose certificate has only the original's address is reached on lo
   assert.match(await clone.run('etcdscope get who'), /^clone$/mu);
   assert.match(await backUp(clone), /^clone$/mu);
 });
+
+/** Starts two members with peer TLS, as kubeadm does, and copies the first one to a third host. */
+async function cloneOneOfTwo(t: TestContext, names: readonly string[]) {
+  const authority = await createAuthority();
+  t.after(authority.remove);
+  const [first = assert.fail(), second = assert.fail(), clone = assert.fail()] = await createHosts(t, 3);
+  const installAs = async (host: NamespaceHost, name: string, address: string) => {
+    const pair = await authority.issue({ commonName: name, hosts: [address, ...names] });
+    const files = {
+      CERT_FILE: pair.certificateFile,
+      KEY_FILE: pair.keyFile,
+      TRUSTED_CA_FILE: authority.certificateFile,
+    };
+    await install(host, {
+      ...listSettings('https'),
+      ...files,
+      ...Object.fromEntries(Object.entries(files).map(([setting, path]) => [`PEER_${setting}`, path])),
+      NAME: name,
+      LISTEN_PEER_URLS: 'https://0.0.0.0:2380',
+      INITIAL_ADVERTISE_PEER_URLS: `https://${address}:2380`,
+      ADVERTISE_CLIENT_URLS: `https://${address}:2379`,
+      INITIAL_CLUSTER: 'm1=https://10.9.0.1:2380,m2=https://10.9.0.2:2380',
+    });
+  };
+  await installAs(first, 'm1', first.address);
+  await installAs(second, 'm2', second.address);
+  await installAs(clone, 'm1', first.address);
+  const members = [first, second].map(startEtcd);
+  await eventuallySucceeds('the original takes a write', () => first.run('etcdscope put who original --yes'));
+  await clone.run(`cp -a ${first.root}/var/lib/etcd /var/lib/`);
+  return { first, clone, members };
+}
+
+for (const [kind, names] of [
+  ['with a loopback name', ['127.0.0.1']],
+  ['with only the old address', []],
+] as const) {
+  test(`the clone of one of several members, ${kind}, leaves their cluster alone`, async (t) => {
+    if (!haveEtcd(t, '3.6')) {
+      return;
+    }
+    const { first, clone, members } = await cloneOneOfTwo(t, names);
+    await assertRefusals(clone, 'repair --yes', 'triage');
+    const ofClone = startEtcd(clone);
+    await eventuallySucceeds('the clone listens', () => clone.run(': </dev/tcp/127.0.0.1/2379'));
+    await assertRefusals(clone, 'repair --yes', 'triage');
+    await ofClone.kill();
+
+    assert.match(await first.run('etcdscope get who'), /^original$/mu);
+    assert.doesNotMatch(
+      members.map(({ output }) => output()).join(),
+      /defragmenting|sending database snapshot/u,
+    );
+  });
+}
 
 test('behind NAT, the advertised URL stays in use', async (t) => {
   if (!haveEtcd(t, '3.6')) {

@@ -29,6 +29,7 @@ export interface Typed {
   kill(): Promise<unknown>;
   /** Sends SIGINT, as Ctrl-C does. */
   interrupt(): void;
+  freeze(): void;
 }
 
 export interface NamespaceHost {
@@ -138,7 +139,13 @@ function watch(child: ChildProcess): Typed {
     });
   }
   const ended = once(child, 'close').then(() => ({ code: child.exitCode, output, stdout }));
-  return { output: () => output, ended, kill: () => kill(child), interrupt: () => child.kill('SIGINT') };
+  return {
+    output: () => output,
+    ended,
+    kill: () => kill(child),
+    interrupt: () => child.kill('SIGINT'),
+    freeze: () => child.kill('SIGSTOP'),
+  };
 }
 
 async function kill(child: ChildProcess): Promise<void> {

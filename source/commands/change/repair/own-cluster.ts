@@ -103,6 +103,7 @@ export function createOwnRequest({ flags, io, name = '', rest }: Invocation): Co
     flags: new Map([...[...flags].filter(([flag]) => isKept(flag)), ['write-out', 'json']]),
     io: { stdin: Readable.from([]), stdout, stderr, env, signal, now, screen },
     isDiagnosis: true,
+    startsMember: true,
     ignoresCurrentContext: true,
     askPassword: createPasswordPrompt(io),
   };

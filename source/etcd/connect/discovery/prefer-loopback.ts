@@ -1,6 +1,5 @@
 import type { HostFiles } from '../../../host/host-files.js';
-import { isLocal } from '../../../host/network/local-address.js';
-import { resolveHost } from '../../../host/network/resolve-host.js';
+import { isLocal, leadsHere } from '../../../host/network/local-address.js';
 import { findValue } from '../../../host/probe-result.js';
 import type { HostEtcd } from '../../distributions/installation.js';
 import { formatEndpointUrl, parseEndpointUrl } from '../endpoint.js';
@@ -21,7 +20,7 @@ export async function preferLoopback(
   }
   const endpoint = formatEndpointUrl({ ...own, host: '127.0.0.1' });
   const isListening = etcd.clientUrls.includes(endpoint) && (await host.actualPath('/')) === '/';
-  if (!isListening || (await resolveHost(own.host)).some(isLocal)) {
+  if (!isListening || (await leadsHere(own.host))) {
     return found;
   }
   const { readHostData } = await import('../members/read-members.js');

@@ -14,7 +14,6 @@ import type { KnownMembers } from '../../distributions/known-members.js';
 import { findApiServer } from '../discovery/api-server.js';
 import { splitUrls } from '../discovery/etcd-server.js';
 import { ignoreUnreadable } from '../discovery/optional-files.js';
-import { isSeenRunning } from '../discovery/taken-address.js';
 import { KnownClusters } from './known-clusters.js';
 import { plainUrl } from './member-urls.js';
 import { listConfigured, mergeMembers } from './merge-members.js';
@@ -52,11 +51,7 @@ export async function readKnownMembers(search: MemberSearch): Promise<KnownMembe
     remembered,
     canGuess,
   });
-  const isOwnStopped = async (): Promise<boolean> =>
-    findValue(stored) !== undefined &&
-    (await host.actualPath('/')) === '/' &&
-    !(await isSeenRunning(etcd, host));
-  return { ...known, isOwnStopped };
+  return { ...known, hasOwnData: findValue(stored) !== undefined && (await host.actualPath('/')) === '/' };
 }
 
 /** A disk that hangs may be the reason why the member is silent. */

@@ -5,8 +5,7 @@
 
 import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import { findUrlHost, isLoopback } from '../../../host/network/address-syntax.js';
-import { isLocal } from '../../../host/network/local-address.js';
-import { resolveHost } from '../../../host/network/resolve-host.js';
+import { leadsHere } from '../../../host/network/local-address.js';
 import { findValue } from '../../../host/probe-result.js';
 import type { MemberEvidence, MemberStatus } from '../../evidence/cluster/evidence.js';
 import { requestMetrics, requestStatus } from '../requests.js';
@@ -34,7 +33,7 @@ export async function hasTwin(
     }
     const other = configured.find((each) => isOfMember(findValue(each.status), status.value));
     if (other?.status.known !== true) {
-      return members.length === 1 && isStoppedClone(context, endpoint, configured);
+      return members.length === 1 && isSilentClone(context, endpoint, configured);
     }
     return (
       earlier?.route !== 'advertised' &&
@@ -52,8 +51,8 @@ export async function hasTwin(
 const isOfMember = (status: MemberStatus | undefined, { clusterId, memberId }: MemberStatus): boolean =>
   status?.clusterId === clusterId && status.memberId === memberId;
 
-/** True if this host has the data of a member that responds from another host. */
-async function isStoppedClone(
+/** True if this host has the data of a member that responds only from another host. */
+async function isSilentClone(
   { client }: ProbeContext,
   advertised: string,
   configured: readonly EndpointResult[],
@@ -64,12 +63,9 @@ async function isStoppedClone(
   return (
     known?.ownClientUrls.includes(advertised) === true &&
     !(await leadsHere(findUrlHost(advertised))) &&
-    (await known.isOwnStopped?.()) === true
+    known.hasOwnData === true
   );
 }
-
-const leadsHere = async (host: string): Promise<boolean> =>
-  isLocal(host) || (await resolveHost(host)).some(isLocal);
 
 /** Spares the usual case any request: a member's own host, with a loopback endpoint or a route to its container. */
 async function isOneSocket({ client }: ProbeContext, advertised: string, configured: string) {
