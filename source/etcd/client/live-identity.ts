@@ -4,6 +4,7 @@ import { WatchCreateRequest_FilterType } from '../../../proto/generated/etcdserv
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import type { ClusterIdentity } from '../identity/compare-clusters.js';
 import {
+  bootstrap,
   type HistorySample,
   type KeyListing,
   type SampledPut,
@@ -43,7 +44,9 @@ export async function readLiveIdentity(
     .memberList({}, call)
     .catch((error: unknown) => (error instanceof EtcdError ? undefined : Promise.reject(error)));
   const pages = present === undefined ? [] : [present];
-  for (const wanted of [{ ...allKeys, revision: 2 }, ...chooseLookups(against?.history)]) {
+  // Two installations of one application can agree in their first write, and differ only in keys that sort late.
+  const beginnings = [2, bootstrap.revisionsMax].map((revision) => ({ ...allKeys, revision }));
+  for (const wanted of [...beginnings, ...chooseLookups(against?.history)]) {
     const page =
       (await readPage(client, wanted, call)) ??
       (wanted.first === '' ? undefined : await readPage(client, { ...wanted, revision: 0 }, call));

@@ -218,6 +218,25 @@ test('twins that one installer has set up are unrelated, although their first wr
   assert.equal(compareClusters(await install('a'), await install('b'), []).relation, 'unrelated');
 });
 
+test('running twins are unrelated, although the first page of their keys was written late', async () => {
+  const install = (uid: string) => {
+    const cluster = createDefaultCluster();
+    write(cluster, ['/registry/ranges/serviceips'], '10.96.0.0/12');
+    for (const [resource, count] of [
+      ['flowschemas', 22],
+      ['apiservices', 40],
+      ['secrets', 40],
+    ] as const) {
+      for (let index = 0; index < count; index += 1) {
+        write(cluster, [`/registry/${resource}/${index}`], uid);
+      }
+    }
+    return cluster;
+  };
+  const one = await readAsLive(install('a'), {});
+  assert.equal(compareClusters(one, await readAsLive(install('b'), one), []).relation, 'unrelated');
+});
+
 test('equal creation revisions do not prove a common past with a twin', async () => {
   const empty = new Lineages(1).replaceMembers(createDefaultCluster());
   const [staging, production] = [structuredClone(empty), structuredClone(empty)];
