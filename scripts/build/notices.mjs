@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { inkEdits } from './package-edits.mjs';
+import { programEdits } from './package-edits.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -65,7 +65,7 @@ function readPackage(folder) {
     throw new Error(`${name} names no licence in its package.json`);
   }
   const texts = licenseTexts(folder);
-  const changes = inkEdits
+  const changes = programEdits
     .filter(({ file }) => file.startsWith(`${name}/`))
     .map(({ file, change }) => `Modified: ${file} ${change}.`);
   return {

@@ -91,6 +91,22 @@ export const patches = Object.entries(JSON.parse(readProjectFile('package.json')
 /** The edits of Ink and of the packages that it imports. */
 export const inkEdits = [...editsForBundling, ...editsForUnicode, ...patches];
 
+/** The program gives meow a name in place of a package.json. meow's readers of that file take 8 ms of each start. */
+const meowEdit = {
+  file: 'meow/build/dependencies.js',
+  change: 'does not load the code that checks a package.json',
+  apply: replacing(
+    [
+      /^var normalizeExports = .*\nconst normalizePackageData = .*$/mu,
+      'const normalizePackageData = () => {};',
+    ],
+    [/^promisify\(execFile\);$/mu, ''],
+    [/^var libExports = .*$/mu, 'var libExports = {};'],
+  ),
+};
+
+export const programEdits = [...inkEdits, meowEdit];
+
 const advice = 'review its edit or patch (see scripts/build/package-edits.mjs)';
 
 /**

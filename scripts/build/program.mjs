@@ -16,7 +16,7 @@ import { factsPart, loadFactsFromPart } from './kubernetes-facts.mjs';
 import { narrowEntrances } from './narrow-entrances.mjs';
 import { nativeModules } from './native-modules.mjs';
 import { listBundled, thirdPartyNotices } from './notices.mjs';
-import { editPackages, inkEdits } from './package-edits.mjs';
+import { editPackages, inkEdits, programEdits } from './package-edits.mjs';
 import { isStartPart, makeParts } from './parts.mjs';
 import { writeShellFiles } from './shell-files.mjs';
 import { shortCommands, withMember, writeCommandCode, writeInspectorCode } from './start-code.mjs';
@@ -142,7 +142,7 @@ async function buildParts() {
     },
     alias: { ...settings.alias, 'node:process': './scripts/build/process.mjs' },
     entryPoints: { cli: 'source/startup/cli.ts', 'drop-in': 'source/startup/drop-in.ts' },
-    plugins: [editPackages(inkEdits), narrowEntrances, loadFactsFromPart],
+    plugins: [editPackages(programEdits), narrowEntrances, loadFactsFromPart],
     external: [...settings.external, 'part:*'],
     outdir: root,
     outExtension: { '.js': '.mjs' },
