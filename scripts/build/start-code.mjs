@@ -6,7 +6,15 @@
 
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -27,13 +35,17 @@ const firstFrameMark = '\n';
 /** A second start continues until the effects of all panes have run, and gives the code of their parts. */
 const effectsMs = 300;
 
-/** The commands whose start takes most of their time. They run in this order, and leave no key. */
+/** The commands whose start takes much of their time. They run in this order, and leave no key. */
 export const shortCommands = [
   ['put', '/config/limit', '200', '--yes'],
   ['get', '/config/limit'],
   ['ctl', 'get', '/config/limit'],
   ['status'],
   ['watch', '/config/', '--rev', '1', '--max-events', '1', '-w', 'json'],
+  ['search', '', '/config/', '--value', '200', '--yes'],
+  ['export', '/config/', 'config.json'],
+  ['snapshot', 'save', 'backup.db'],
+  ['snapshot', 'restore', 'backup.db', '--data-dir', 'restored'],
   ['del', '/config/limit', '--yes'],
 ];
 
@@ -124,15 +136,28 @@ async function addCodeOfRun({ program, home }, folder, words, preload = '') {
     },
   );
   const saved = path.join(home, 'etcdscope', 'code');
-  for (const file of readdirSync(saved).filter((each) => !existsSync(path.join(folder, each)))) {
+  // A later run of a command begins with the code of the earlier run, and adds to it.
+  const isWanted = (file) => file.startsWith(`${words[0]}.`) || !existsSync(path.join(folder, file));
+  for (const file of readdirSync(saved).filter(isWanted)) {
     writeFileSync(path.join(folder, file), readFileSync(path.join(saved, file)).subarray(sumBytes));
   }
 }
 
+/** A command usually runs on a member's host, and reads how that member is started. */
+const unit = `[Service]
+Environment=ETCD_NAME=%H
+EnvironmentFile=-/etc/default/etcd
+ExecStart=/usr/bin/etcd --data-dir /var/lib/etcd $ETCD_OPTIONS
+`;
+
 export async function writeCommandCode(member, folder) {
+  const units = path.join(member.home, 'etc/systemd/system');
+  mkdirSync(units, { recursive: true });
+  writeFileSync(path.join(units, 'etcd.service'), unit);
   for (const words of member.isRunning ? shortCommands : []) {
     await addCodeOfRun(member, folder, words);
   }
+  rmSync(units, { recursive: true });
 }
 
 export async function writeInspectorCode(member, folder) {

@@ -32,11 +32,14 @@ const firstWord = argv.find((argument) => /^[a-z][a-z-]*$/u.test(argument));
 /** A wrong guess only makes the start slower. */
 const shortCommand = __ETCDSCOPE_SHORT_COMMANDS__.find((name) => name === firstWord);
 
+const mayRunLong = ['watch', 'search', 'export', 'snapshot'];
+
 /**
  * A program that runs for long loads its imports at once, because an upgrade may remove their files meanwhile. The
  * executable keeps its own file open.
  */
-const defersImports = shortCommand !== undefined && (shortCommand !== 'watch' || __ETCDSCOPE_IS_ONE_FILE__);
+const defersImports =
+  shortCommand !== undefined && (__ETCDSCOPE_IS_ONE_FILE__ || !mayRunLong.includes(shortCommand));
 
 const code = new CompiledCode({
   shipped: (file) => readProgramFile(`parts/${file}`),
