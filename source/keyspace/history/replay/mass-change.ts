@@ -84,9 +84,19 @@ export async function findReplayLimit(
   }
   let last = { revision: newest, keys };
   let changedKeys = 0;
-  while (last.revision > span.after) {
-    const revision = Math.max(span.after, last.revision - chooseStride(span, last, changesMax, usedBytes));
-    const earlier = { revision, keys: await countKeys(revision) };
+  const startCount = (from: number) => {
+    const stride = chooseStride(span, { ...last, revision: from }, changesMax, usedBytes);
+    const revision = Math.max(span.after, from - stride);
+    const counting = countKeys(revision);
+    counting.catch(() => undefined);
+    return { revision, counting };
+  };
+  let next: ReturnType<typeof startCount> | undefined = startCount(newest);
+  while (next !== undefined) {
+    const { revision, counting }: ReturnType<typeof startCount> = next;
+    // etcd makes two counts at once.
+    next = revision > span.after ? startCount(revision) : undefined;
+    const earlier = { revision, keys: await counting };
     changedKeys += Math.abs(earlier.keys - last.keys);
     if (changedKeys > changesMax) {
       const reason = `a replay would delay writes, because at least ${formatNumber(changedKeys)} keys were deleted or created after revision ${formatNumber(revision)}`;
