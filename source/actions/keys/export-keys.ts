@@ -1,12 +1,12 @@
 import { lstat } from 'node:fs/promises';
-import { awaitAll } from '../../../node-core/shared/await-all.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { JsonBytes } from '../../base/text/json-bytes.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
+import type { GuardedFile } from '../../etcd/files/guarded-file.js';
 import { writeUserFile } from '../../etcd/files/user-file.js';
 import { writeChunks } from '../../etcd/files/write-chunks.js';
-import { guardPath } from '../../etcd/files/write-guard.js';
 import { describeMissing, type KeySet } from '../edit/selection.js';
 import { formatFileEnd, formatFileKeys, formatFileStart, keyFileBytesMax } from './key-file.js';
 import { countSelected, type KeysPorts, scanSelectedPages } from './read-keys.js';
@@ -33,36 +33,50 @@ export interface ExportResult {
  */
 export async function exportKeys(ports: KeysPorts, request: ExportRequest): Promise<ExportResult> {
   const { selection, path, overwrites } = request;
-  const name = safeText(path);
-  const [, { count, revision }] = await awaitAll(
-    requireFreePath(request),
-    countSelected(ports.client, selection, ports.signal, request.revision),
-  );
-  if (count === 0) {
-    throw new ExpectedError(`${describeMissing(selection)}; no file was written`);
+  const counting = countSelected(ports.client, selection, ports.signal, request.revision);
+  // The path is checked meanwhile, and its fault comes first.
+  counting.catch(() => undefined);
+  const result = await writeUserFile(path, overwrites ? 'replace' : 'new', async (file) => {
+    // The guard has run before, so that --overwrite is never suggested for a file of a member.
+    await requireFreeName(request);
+    const { count, revision } = await counting;
+    if (count === 0) {
+      throw new ExpectedError(`${describeMissing(selection)}; no file was written`);
+    }
+    const keys = await writeKeys(ports, selection, { count, revision }, file);
+    return { keys, revision, bytes: await file.size() };
+  });
+  const { keys, revision, bytes } = result;
+  const limit =
+    bytes > keyFileBytesMax
+      ? `; import reads ${byteSize(keyFileBytesMax)} at most, so export smaller prefixes for it`
+      : '';
+  const message = `exported ${formatCount(keys, 'key')} of rev ${formatNumber(revision)} to ${safeText(path)}: ${byteSize(bytes)}${limit}`;
+  return { ...result, message };
+}
+
+/** @returns the number of keys */
+async function writeKeys(
+  ports: KeysPorts,
+  selection: KeySet,
+  { count, revision }: { readonly count: number; readonly revision: number },
+  file: GuardedFile,
+): Promise<number> {
+  let written = 0;
+  const json = new JsonBytes();
+  async function* formatFile(): AsyncGenerator<Uint8Array> {
+    yield Buffer.from(formatFileStart(revision));
+    const start = { revision, withValues: true, isPast: true };
+    for await (const page of scanSelectedPages(ports, selection, start)) {
+      yield formatFileKeys(page, written === 0, json);
+      written += page.length;
+      ports.onProgress?.(`exported ${formatNumber(written)} of ${formatCount(count, 'key')}`);
+    }
+    yield Buffer.from(formatFileEnd(written));
   }
   try {
-    let written = 0;
-    async function* formatFile(): AsyncGenerator<Uint8Array> {
-      yield Buffer.from(formatFileStart(revision));
-      const start = { revision, withValues: true, isPast: true };
-      for await (const page of scanSelectedPages(ports, selection, start)) {
-        yield formatFileKeys(page, written === 0);
-        written += page.length;
-        ports.onProgress?.(`exported ${formatNumber(written)} of ${formatCount(count, 'key')}`);
-      }
-      yield Buffer.from(formatFileEnd(written));
-    }
-    const bytes = await writeUserFile(path, overwrites ? 'replace' : 'new', async (file) => {
-      await writeChunks(formatFile(), file);
-      return file.size();
-    });
-    const limit =
-      bytes > keyFileBytesMax
-        ? `; import reads ${byteSize(keyFileBytesMax)} at most, so export smaller prefixes for it`
-        : '';
-    const message = `exported ${formatCount(written, 'key')} of rev ${formatNumber(revision)} to ${name}: ${byteSize(bytes)}${limit}`;
-    return { keys: written, revision, bytes, message };
+    await writeChunks(formatFile(), file);
+    return written;
   } catch (error) {
     if (isCompacted(error)) {
       throw new ExpectedError(
@@ -73,9 +87,7 @@ export async function exportKeys(ports: KeysPorts, request: ExportRequest): Prom
   }
 }
 
-async function requireFreePath({ path, overwrites }: ExportRequest): Promise<void> {
-  // This comes first, so that --overwrite is never suggested for a file of a member.
-  await guardPath(path);
+async function requireFreeName({ path, overwrites }: ExportRequest): Promise<void> {
   const existing = await lstat(path).catch(() => undefined);
   if (existing !== undefined && !(overwrites && existing.isFile())) {
     throw new ExpectedError(

@@ -5,6 +5,7 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { exactUtf8OfFile } from '../../../node-core/shared/text-file.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
+import { JsonBytes } from '../../base/text/json-bytes.js';
 import { JsonReader, type JsonScalar, nameField } from '../../base/text/json-reader.js';
 import { formatCount } from '../../base/text/quantities.js';
 import { renderForCaller } from '../../messages/caller.js';
@@ -19,20 +20,26 @@ import type { KeysPorts } from './read-keys.js';
 /** An import holds the names of all keys in memory, and all bytes of a pipe. */
 export const keyFileBytesMax = 500_000_000;
 
-/** Node's methods take any Uint8Array, which saves a Buffer for each key and value. */
-const toBase64 = (bytes: Uint8Array): string => Buffer.prototype.toString.call(bytes, 'base64');
-
 export const formatFileStart = (revision: number): string => `{"header":{"revision":${revision}},"kvs":[`;
 
-export function formatFileKeys(kvs: readonly KeyValue[], isFirst: boolean): Uint8Array {
-  let text = '';
+/** @param json receives the text, and holds the result until its next use */
+export function formatFileKeys(
+  kvs: readonly KeyValue[],
+  isFirst: boolean,
+  json = new JsonBytes(),
+): Uint8Array {
+  json.clear();
   for (const { key, createRevision, modRevision, version, value, lease } of kvs) {
-    const revisions = `"create_revision":${createRevision},"mod_revision":${modRevision},"version":${version}`;
-    const leased = lease === 0n ? '' : `,"lease":${lease}`;
-    text += `,\n{"key":"${toBase64(key)}",${revisions},"value":"${toBase64(value)}"${leased}}`;
+    json.writeAscii(',\n{"key":"');
+    json.writeBase64(key);
+    json.writeInteger('","create_revision":', createRevision);
+    json.writeInteger(',"mod_revision":', modRevision);
+    json.writeInteger(',"version":', version);
+    json.writeAscii(',"value":"');
+    json.writeBase64(value);
+    json.writeAscii(lease === 0n ? '"}' : `","lease":${lease}}`);
   }
-  // The text is ASCII, which Latin-1 copies without a check.
-  return Buffer.from(text, 'latin1').subarray(isFirst ? 1 : 0);
+  return json.bytes.subarray(isFirst ? 1 : 0);
 }
 
 export const formatFileEnd = (count: number): string => `\n],"count":${count}}\n`;
@@ -242,7 +249,7 @@ function parseBytes(entry: Entry, name: 'key' | 'value', isBase64: boolean, read
       : reader.refuse(`the ${name} has half of a surrogate pair; give bytes as "${name}Base64"`, offset);
   }
   const bytes = Buffer.from(value, 'base64');
-  return toBase64(bytes) === value
+  return bytes.toString('base64') === value
     ? bytes
     : reader.refuse(`the ${name} is not base64; encode it with base64 -w0`, offset);
 }

@@ -1,5 +1,6 @@
 import type { Event } from '../../../proto/generated/mvccpb.js';
 import { formatPastRevision } from '../../base/text/format-past-revision.js';
+import { JsonBytes } from '../../base/text/json-bytes.js';
 import type { Json } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -314,6 +315,7 @@ class Tail {
   readonly #past: CommandPast;
   readonly #folded = new Map<string, number>();
   readonly #unchecked = new UnreadableTally();
+  readonly #json = new JsonBytes();
   #left: number;
   #nextRevision: number | undefined;
   #isDecoded = true;
@@ -468,7 +470,7 @@ class Tail {
     const times = await this.#dateRevisions([events[0]?.kv?.modRevision ?? revision, revision]);
     const lines = times.some((time) => time !== undefined)
       ? undefined
-      : formatPlainCreations(events, receivedMs);
+      : formatPlainCreations(events, receivedMs, this.#json);
     this.#left -= lines === undefined ? 0 : events.length;
     return lines;
   }

@@ -46,7 +46,7 @@ function valueFields({ value, size }: ValueOf, isMasked: boolean): string {
   return field(isMasked ? 'masked' : 'omitted', true) + field('valueBytes', size ?? value?.length);
 }
 
-export const factFields = ({ createRevision, modRevision, version, lease }: KeyFacts): string =>
+const factFields = ({ createRevision, modRevision, version, lease }: KeyFacts): string =>
   numberField('createRevision', createRevision) +
   numberField('modRevision', modRevision) +
   numberField('version', version) +

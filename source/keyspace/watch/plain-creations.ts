@@ -1,17 +1,17 @@
-import { isAscii, isUtf8 } from 'node:buffer';
 import type { Event, KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import { safeJson } from '../../base/text/json-escape.js';
+import type { JsonBytes } from '../../base/text/json-bytes.js';
+import { hexLease } from '../../base/text/quantities.js';
 import { findStoredForm } from '../../kubernetes/codec/decryption-record.js';
 import { findNoiseRule, noiseRules } from '../../kubernetes/codec/noise-rules.js';
 import { isSecretKey, registryKey } from '../../kubernetes/codec/registry-key.js';
 import { findBypassUser } from '../history/timeline/bypass-user.js';
-import { factFields } from './change-json.js';
 import { changeType } from './logged-change.js';
 import { createPlainTest, findSpan } from './plain-changes.js';
 
 /** True if the line of a new key with a plain value has nothing to say but the key and the value. */
 const isOrdinary = (key: ByteString, kv: KeyValue): boolean =>
+  Math.min(kv.createRevision, kv.modRevision, kv.version) > 0 &&
   !isSecretKey(key) &&
   registryKey(key) === undefined &&
   findNoiseRule({ key, type: 'created', before: undefined, after: kv.value }, noiseRules) === undefined &&
@@ -22,7 +22,11 @@ const isOrdinary = (key: ByteString, kv: KeyValue): boolean =>
  * Returns the lines of `formatChangeLines` for replayed events without a known time, in half of its time. Returns undefined
  * unless each event creates an ordinary key with a plain text.
  */
-export function formatPlainCreations(events: readonly Event[], receivedMs: number): Uint8Array | undefined {
+export function formatPlainCreations(
+  events: readonly Event[],
+  receivedMs: number,
+  json: JsonBytes,
+): Uint8Array | undefined {
   if (!events.every((event) => changeType(event) === 'created' && event.prevKv === undefined)) {
     return undefined;
   }
@@ -30,23 +34,34 @@ export function formatPlainCreations(events: readonly Event[], receivedMs: numbe
   if (span === undefined) {
     return undefined;
   }
-  // The lines have one character for each byte, so nothing is decoded and encoded again.
+  const whole = new DataView(span.buffer);
+  const isPlain = createPlainTest(span);
+  const start = Buffer.from(
+    `{"type":"put","time":"${new Date(receivedMs).toISOString()}","replayed":true,"kv":{"key":`,
+  );
+  json.clear();
+  // One string for all keys is faster than one for each.
   const [text, offset] = [span.toString('latin1'), span.byteOffset];
   const read = ({ byteOffset, length }: Uint8Array): ByteString =>
     text.slice(byteOffset - offset, byteOffset - offset + length);
-  const isPlain = createPlainTest(span);
-  const start = `{"type":"put","time":"${new Date(receivedMs).toISOString()}","replayed":true,"kv":{"key":`;
-  let lines = '';
   for (const { kv } of events) {
-    const key = kv === undefined ? '' : read(kv.key);
-    if (kv === undefined || !isPlain(kv.value) || !isOrdinary(key, kv)) {
+    json.writeBytes(start);
+    if (
+      kv === undefined ||
+      !isPlain(kv.value) ||
+      !isOrdinary(read(kv.key), kv) ||
+      !json.writeString(kv.key, whole)
+    ) {
       return undefined;
     }
-    lines += `${start}${JSON.stringify(key)}${factFields(kv)},"value":${JSON.stringify(read(kv.value))}}}\n`;
+    json.writeInteger(',"createRevision":', kv.createRevision);
+    json.writeInteger(',"modRevision":', kv.modRevision);
+    json.writeInteger(',"version":', kv.version);
+    json.writeAscii(kv.lease === 0n ? ',"value":' : `,"lease":"${hexLease(kv.lease)}","value":`);
+    if (!json.writeString(kv.value, whole)) {
+      return undefined;
+    }
+    json.writeAscii('}}\n');
   }
-  const bytes = Buffer.from(lines, 'latin1');
-  if (isAscii(bytes) && !bytes.includes(0x7f)) {
-    return bytes;
-  }
-  return isUtf8(bytes) ? Buffer.from(safeJson(bytes.toString())) : undefined;
+  return json.bytes;
 }

@@ -40,7 +40,10 @@ export function writeWithoutWaiting(stream: OutputStream, text: string | readonl
   write(stream, text).catch(() => undefined);
 }
 
-/** Like `write`, but a pipe or a file gets the exact bytes. A chunk must not end inside a character. */
+/**
+ * Like `write`, but a pipe or a file gets the exact bytes. A chunk must not end inside a character. The caller may
+ * overwrite it afterwards, so a stream that keeps it has to copy it.
+ */
 export const writeExact = (stream: OutputStream, chunk: string | Uint8Array): Promise<void> =>
   flush(stream, stream.isTTY === true ? escapeLines(chunk) : chunk);
 

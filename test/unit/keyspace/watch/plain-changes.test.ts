@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { WatchResponse } from '../../../../proto/generated/etcdserverpb.js';
 import { Event, Event_EventType, KeyValue } from '../../../../proto/generated/mvccpb.js';
+import { JsonBytes } from '../../../../source/base/text/json-bytes.js';
 import { eventLine } from '../../../../source/commands/watch/event-line.js';
 import { formatChangeLines } from '../../../../source/keyspace/watch/change-json.js';
 import type { LoggedChange } from '../../../../source/keyspace/watch/log-entry.js';
@@ -113,11 +114,12 @@ test('the search of a response prints and masks the same as the check of each va
 });
 
 test('the fast path for new keys prints the same as the general path, or declines', () => {
+  const json = new JsonBytes();
   const seen = new Set<boolean>();
   for (const all of listResponses()) {
     const creations = all.filter(({ kv }) => kv?.version === 1);
     for (const events of [all, creations, ...creations.map((event) => [event])]) {
-      const lines = formatPlainCreations(events, 0);
+      const lines = formatPlainCreations(events, 0, json);
       seen.add(lines === undefined);
       if (lines !== undefined) {
         const changes = toChanges(events).map((change) => markReplayed(change, undefined));
