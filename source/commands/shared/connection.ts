@@ -258,7 +258,10 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
       resolved.ownMember !== undefined &&
       resolved.defaults?.values.has('cacert') === true &&
       !flags.has('cacert'),
-    askPassword: given.askPassword ?? createPasswordPrompt(io),
+    // Opening standard input takes time, and few commands need the prompt.
+    get askPassword() {
+      return given.askPassword ?? createPasswordPrompt(io);
+    },
   }).catch(async (error: unknown) => {
     await printOrigin(resolved, invocation);
     throw error;
