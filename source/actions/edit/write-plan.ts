@@ -17,7 +17,7 @@ import { confirmationFor } from '../plans/confirmation.js';
 import type { KeysEffect } from '../plans/effects/effect.js';
 import { measureWrite } from '../plans/effects/write-volume.js';
 import { formatIfCluster } from '../plans/if-cluster.js';
-import type { PlanCheck, PlanResult, WriteStep } from '../plans/plan.js';
+import type { PlanCheck, PlanResult, PreviewPart, WriteStep } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
 import { buildTransaction } from '../plans/write-step.js';
 import { previewChange } from './preview.js';
@@ -49,6 +49,8 @@ export interface WriteRequest {
   readonly bypasses: boolean;
   /** More facts that the operator should know, one sentence each. */
   readonly remarks?: readonly string[];
+  /** True if nobody is to see the values, so that the plan need not compare them. */
+  readonly hidesValues?: boolean;
 }
 
 export interface WriteFacts {
@@ -81,6 +83,8 @@ export function refuseWrite(reason: Text): WritePlanResult {
   return { kind: 'refused', reason, mayBypass: false };
 }
 
+const hiddenValues: PreviewPart = { lines: [], revealed: [], isValue: true };
+
 export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanResult {
   const { evidence, current, isKept, contextName } = facts;
   const { key, value, expected } = request;
@@ -111,7 +115,7 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
     [fromBytes(key)],
     ...listBypassFlag(request.bypasses),
   );
-  const part = previewChange(fromBytes(key), current?.value, value);
+  const part = request.hidesValues ? hiddenValues : previewChange(fromBytes(key), current?.value, value);
   // The command of a put contains the value.
   const isTypable = value === undefined || part.revealed === undefined;
   return {

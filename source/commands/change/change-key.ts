@@ -17,6 +17,7 @@ import { explainWrongPath } from '../shared/no-keys.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { CommandPast } from '../shared/past.js';
 import { confirmAndRunPlan } from './run-maintenance.js';
+import { mayShowValues } from './value-gate.js';
 
 /** Parses the key and the flags that `put` and `del` share. */
 export function parseWriteFlags(
@@ -119,7 +120,11 @@ async function planAndRunWrite(
   const { io } = invocation;
   const ports = { client, signal: io.signal, nowMs: io.now };
   const readHost = target.readHost && readAhead(skipUnrelatedHost(target.readHost), io.now);
-  const planned = await prepareWrite(ports, request, target.contextName);
+  const planned = await prepareWrite(
+    ports,
+    { ...request, hidesValues: !mayShowValues(invocation) },
+    target.contextName,
+  );
   switch (planned.kind) {
     case 'plan':
       return confirmAndRunPlan(client, planned, { ...target, ...(readHost && { readHost }) }, invocation);
