@@ -128,6 +128,7 @@ function parseTokens(tokens: readonly Token<FlagSpec>[], names: FlagNames): Pars
   const parsed = runMeow(
     tokens.flatMap((token) => spellForMeow(token, names.specs)),
     names,
+    new Set(tokens.flatMap((token) => (token.kind === 'flag' ? (token.flag?.name ?? []) : []))),
   );
   const flags = new Map<FlagName, string | boolean>();
   const repeated = new Map<FlagName, readonly string[]>();
@@ -173,9 +174,10 @@ function spellForMeow(token: Token<FlagSpec>, specs: readonly FlagSpec[]): reado
   return [`--${flag.name}=${keepsQuotes ? `"${value}"` : value}`];
 }
 
-function runMeow(argv: readonly string[], names: FlagNames) {
+/** @param given the flags in `argv`. meow takes time for each flag that it knows */
+function runMeow(argv: readonly string[], names: FlagNames, given: ReadonlySet<FlagName>) {
   const flags: Record<string, AnyFlags[string]> = {};
-  for (const spec of names.specs) {
+  for (const spec of names.specs.filter(({ name }) => given.has(name))) {
     flags[camelCase(spec.name)] = {
       type: spec.type,
       aliases: names.listAliases(spec),
