@@ -1,8 +1,7 @@
 import { once } from 'node:events';
 import { type IncomingMessage, request as requestHttp } from 'node:http';
 import { connect as connectTcp, type Socket } from 'node:net';
-import { pipeline } from 'node:stream';
-import { createGunzip } from 'node:zlib';
+import { gunzipSync } from 'node:zlib';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { readStream } from '../../../node-core/shared/read-stream.js';
 import { connectVerified } from '../../../node-core/shared/trust/handshake.js';
@@ -22,6 +21,7 @@ export interface MetricsPageOptions extends Pick<MetricsCallOptions, 'onDate'> {
 
 /** Many times the size of a page with `--metrics=extensive`, which has a quarter of a megabyte. */
 const mebibytesMax = 8;
+const bytesMax = mebibytesMax * 1024 ** 2;
 
 /**
  * Reads `/metrics` over a connection of its own, with the certificates of the other connections. It sends no
@@ -85,12 +85,14 @@ async function readText(response: IncomingMessage): Promise<string> {
           `responds with HTTP status ${statusCode}`,
         );
   }
+  const body = await readStream(response, bytesMax, createSizeFailure);
+  // A stream would take longer to set up than this takes for the page.
   const isPacked = response.headers['content-encoding'] === 'gzip';
-  // Errors of the response reach the reader through the unpacked stream.
-  const body = isPacked ? pipeline(response, createGunzip(), () => {}) : response;
-  const tooLarge = () => new PageFailure('too-large', `sends more than ${mebibytesMax} MiB`);
-  return String(await readStream(body, mebibytesMax * 1024 ** 2, tooLarge));
+  return String(isPacked ? gunzipSync(body, { maxOutputLength: bytesMax }) : body);
 }
+
+const createSizeFailure = (): PageFailure =>
+  new PageFailure('too-large', `sends more than ${mebibytesMax} MiB`);
 
 /** The text continues a sentence that begins with the URL. */
 class PageFailure extends ExpectedError {
@@ -118,6 +120,8 @@ function describeError(error: unknown): PageFailure {
       return new PageFailure('unreachable', 'refuses connections');
     case 'ECONNRESET':
       return new PageFailure('unreachable', 'closes the connection');
+    case 'ERR_BUFFER_TOO_LARGE':
+      return createSizeFailure();
     case 'ABORT_ERR':
       return new PageFailure('cancelled', 'was not read to the end');
     default:
