@@ -87,7 +87,7 @@ export interface ConnectionTarget {
 export interface ConnectionRequest extends Invocation, FileRequest, HistoryRequest {
   /** True if the command says why etcd does not start, and so also runs where that fault prevents a connection. */
   readonly isDiagnosis?: boolean;
-  /** See `ResolveInputs`. */
+  /** See `HostCheckInputs`. */
   readonly startsMember?: boolean;
   /** Replaces the prompt, for a command that connects several times. */
   readonly askPassword?: ((user: string) => Promise<string>) | undefined;

@@ -9,8 +9,36 @@ import type { HostEtcd } from '../distributions/installation.js';
 import { ConnectionError } from './connection-error.js';
 import type { FoundEtcd } from './discovery/discover.js';
 import { formatEndpointUrl, parseEndpointUrl } from './endpoint.js';
-import { type ConnectionFlagName, findSetting } from './flags.js';
-import type { BareEndpoint, ResolveInputs } from './resolve-connection.js';
+import {
+  type ConnectionDefaults,
+  type ConnectionFlagName,
+  type Environment,
+  findSetting,
+  type GivenFlags,
+} from './flags.js';
+
+export interface HostCheckInputs {
+  readonly flags: GivenFlags;
+  readonly env: Environment;
+  /** True if the command may start this host's member. On a clone, that member would join the original's cluster. */
+  readonly startsMember?: boolean | undefined;
+  /** Returns true when the endpoint accepts connections. Tries for a moment. */
+  readonly acceptsConnections: (endpoint: string) => Promise<boolean>;
+  /**
+   * Given by commands that diagnose: returns true if this host's files show why etcd does not start. The same fault
+   * may leave no certificate or address to connect with, and is then no reason to refuse the command.
+   */
+  readonly hasStartFault?:
+    | ((etcd: HostEtcd | undefined, isListening: boolean) => Promise<boolean>)
+    | undefined;
+}
+
+/** The connection of a diagnosis that leads only to this host. */
+interface LocalConnection {
+  readonly defaults: ConnectionDefaults;
+  readonly source: string;
+  readonly notes: readonly string[];
+}
 
 /**
  * Returns the connection of a diagnosis if another host responds for this host's member. Otherwise undefined.
@@ -20,8 +48,8 @@ export async function avoidOtherHost(
   found: FoundEtcd,
   etcd: HostEtcd | undefined,
   host: HostFiles,
-  inputs: ResolveInputs,
-): Promise<BareEndpoint | undefined> {
+  inputs: HostCheckInputs,
+): Promise<LocalConnection | undefined> {
   return (
     etcd && ((await avoidTakenAddress(found, etcd, host, inputs)) ?? avoidOriginal(found, etcd, host, inputs))
   );
@@ -32,8 +60,8 @@ async function avoidTakenAddress(
   { source, endpoints: [own], settings }: FoundEtcd,
   etcd: HostEtcd,
   host: HostFiles,
-  { acceptsConnections, hasStartFault }: ResolveInputs,
-): Promise<BareEndpoint | undefined> {
+  { acceptsConnections, hasStartFault }: HostCheckInputs,
+): Promise<LocalConnection | undefined> {
   if (own === undefined || isLoopbackUrl(own)) {
     return undefined;
   }
@@ -55,8 +83,8 @@ async function avoidOriginal(
   { source, endpoints: [endpoint], settings }: FoundEtcd,
   etcd: HostEtcd,
   host: HostFiles,
-  { acceptsConnections, hasStartFault, startsMember, flags, env }: ResolveInputs,
-): Promise<BareEndpoint | undefined> {
+  { acceptsConnections, hasStartFault, startsMember, flags, env }: HostCheckInputs,
+): Promise<LocalConnection | undefined> {
   const own = parseEndpointUrl(endpoint ?? '');
   if (endpoint === undefined || own === undefined || (await host.actualPath('/')) !== '/') {
     return undefined;

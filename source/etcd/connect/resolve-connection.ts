@@ -15,7 +15,7 @@ import { onThisHost, withoutCluster } from '../../messages/typed-command.js';
 import { type HostEtcd, type HostSqlStore, keyOf } from '../distributions/installation.js';
 import { supervisorOf } from '../distributions/registry.js';
 import { observeUnit } from '../distributions/supervisors/unit.js';
-import { avoidOtherHost } from './avoid-other-host.js';
+import { avoidOtherHost, type HostCheckInputs } from './avoid-other-host.js';
 import { ConnectionError } from './connection-error.js';
 import { findContext, type SavedContexts, toConnectionDefaults } from './contexts/saved-context.js';
 import { findRegistryPlaces, type RegistryPlaces } from './discovery/api-server.js';
@@ -41,7 +41,6 @@ import {
   type ConnectionFlagName,
   type Environment,
   findSetting,
-  type GivenFlags,
   ofCluster,
 } from './flags.js';
 import { hasGivenEndpoints, parseEndpoint } from './parse-connection.js';
@@ -49,16 +48,12 @@ import { hasGivenEndpoints, parseEndpoint } from './parse-connection.js';
 /** The protocol of the server on 127.0.0.1:2379, if there is one. */
 export type LoopbackState = 'plain' | 'tls' | 'silence';
 
-export interface ResolveInputs {
-  readonly flags: GivenFlags;
-  readonly env: Environment;
+export interface ResolveInputs extends HostCheckInputs {
   /** `--context` */
   readonly contextName: string | undefined;
   readonly ignoresCurrentContext?: boolean | undefined;
   /** True to take the first local member of a cluster even if it is down, so that each run reaches the same member. */
   readonly keepsMember?: boolean | undefined;
-  /** True if the command may start this host's member. On a clone, that member would join the original's cluster. */
-  readonly startsMember?: boolean | undefined;
   /** The same command with sudo, for a user who may not read etcd's files. Undefined for root. */
   readonly sudoCommand?: string | undefined;
   /** Set for a caller without root. */
@@ -70,15 +65,6 @@ export interface ResolveInputs {
   readonly readContexts: () => Promise<SavedContexts>;
   /** Tries to connect to 127.0.0.1:2379 for a moment. */
   readonly probeLoopback: () => Promise<LoopbackState>;
-  /** Returns true when the endpoint accepts connections. Tries for a moment. */
-  readonly acceptsConnections: (endpoint: string) => Promise<boolean>;
-  /**
-   * Given by commands that diagnose: returns true if this host's files show why etcd does not start. The same fault
-   * may leave no certificate or address to connect with, and is then no reason to refuse the command.
-   */
-  readonly hasStartFault?:
-    | ((etcd: HostEtcd | undefined, isListening: boolean) => Promise<boolean>)
-    | undefined;
 }
 
 /** The facts in this host's files about its etcd. */
@@ -449,7 +435,7 @@ const hasExpiredCertificate = ({ etcd, files }: Discovery, nowMs: number): boole
   etcd !== undefined &&
   files.certificates.some((each) => !each.isUnused && findValidityState(each, nowMs) === 'expired');
 
-export type BareEndpoint = Pick<Resolved, 'defaults' | 'source' | 'notes'>;
+type BareEndpoint = Pick<Resolved, 'defaults' | 'source' | 'notes'>;
 
 const findOwnEndpoint = ({ etcd }: Discovery): string => etcd?.clientUrls[0] ?? `https://${loopback}`;
 
