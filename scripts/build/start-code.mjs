@@ -155,7 +155,13 @@ export async function writeCommandCode(member, folder) {
   mkdirSync(units, { recursive: true });
   writeFileSync(path.join(units, 'etcd.service'), unit);
   for (const words of member.isRunning ? shortCommands : []) {
-    await addCodeOfRun(member, folder, words);
+    // A command that writes a file may refuse on this machine, for example to leave the room on a disk to an etcd.
+    await addCodeOfRun(member, folder, words).catch((error) => {
+      if (!['export', 'snapshot'].includes(words[0])) {
+        throw error;
+      }
+      process.stderr.write(`build: ${words[0]} will start more slowly: ${error.stderr?.trim() ?? error}\n`);
+    });
   }
   rmSync(units, { recursive: true });
 }
