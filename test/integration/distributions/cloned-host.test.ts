@@ -144,7 +144,7 @@ async function cloneOneOfTwo(t: TestContext, names: readonly string[]) {
   const members = [first, second].map(startEtcd);
   await eventuallySucceeds('the original takes a write', () => first.run('etcdscope put who original --yes'));
   await clone.run(`cp -a ${first.root}/var/lib/etcd /var/lib/`);
-  return { first, clone, members };
+  return { first, second, clone, members };
 }
 
 for (const [kind, names] of [
@@ -169,6 +169,16 @@ for (const [kind, names] of [
     );
   });
 }
+
+test("a member's host with a copy of another member's data is no clone", async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { first, second, members } = await cloneOneOfTwo(t, ['127.0.0.1']);
+  await members[1]?.kill();
+  await second.run(`rm -r /var/lib/etcd; cp -a ${first.root}/var/lib/etcd /var/lib/`);
+  assert.match(await second.run('etcdscope get who --consistency s'), /^original$/mu);
+});
 
 test('behind NAT, the advertised URL stays in use', async (t) => {
   if (!haveEtcd(t, '3.6')) {

@@ -47,6 +47,11 @@ export async function findOriginal(search: OriginalSearch): Promise<Original | u
   if (own === undefined || peerUrl === undefined || !(await leadsElsewhere(findUrlHost(peerUrl)))) {
     return undefined;
   }
+  // The host of another member is no clone, even if it has a copy of this member's data.
+  const peerHosts = members.flatMap(({ peerUrls }) => peerUrls.map(findUrlHost));
+  if ((await Promise.all(peerHosts.map(leadsHere))).includes(true)) {
+    return undefined;
+  }
   const remoteUrl = formatEndpointUrl({ ...own, host: findUrlHost(peerUrl) });
   const remote = (await acceptsConnections(remoteUrl)) ? await readMetrics(remoteUrl, search) : undefined;
   if (remote === undefined || (data.known && remote.memberId !== memberId)) {
