@@ -91,8 +91,9 @@ test('commands for a clone leave the original alone', async (t) => {
 
   for (const silence of [ofClone.freeze, ofClone.kill]) {
     await silence();
-    await assertRefusals(clone);
+    await assertRefusals(clone, 'compact 2 --yes');
     const triage = await clone.start('etcdscope triage').ended;
+    assert.notEqual(triage.code, 0, triage.output);
     assert.match(triage.output, /may be a clone.*(?:process-frozen|no-member-responds)/su);
   }
   assert.doesNotMatch(ofOriginal.output(), /defragmenting|sending database snapshot/u);
