@@ -20,7 +20,7 @@ test("base64 equals Node's for each length, also while the buffer grows", () => 
   assert.equal(readText(json), expected);
 });
 
-test('a string equals that of JSON.stringify for each pair of bytes at each place of a word', () => {
+test('writeString matches JSON.stringify for every byte pair at every offset in a 32-bit word', () => {
   const json = new JsonBytes();
   const whole = new DataView(new ArrayBuffer(16));
   const bytes = Buffer.from(whole.buffer, 3, 11);
