@@ -138,6 +138,21 @@ export async function waitUntil(
   }
 }
 
+/** Longer than the pause between two runs of a failing container. */
+const lastingMs = 2_000;
+
+function repeatUntil(until: Condition, step: RemedyStep, ports: RepairPorts, task: StepTask): Promise<void> {
+  let sinceMs = ports.nowMs();
+  const holds = async (): Promise<boolean> => {
+    await ports.runCommand(step, task);
+    if (!(await ports.holds(until))) {
+      sinceMs = ports.nowMs();
+    }
+    return ports.nowMs() - sinceMs >= lastingMs;
+  };
+  return waitUntil(until, { ...ports, holds }, task);
+}
+
 /** @returns a sentence about the result */
 export async function runStep(step: RemedyStep, ports: RepairPorts, task: StepTask): Promise<string> {
   const { doneIf, until } = step;
@@ -148,7 +163,7 @@ export async function runStep(step: RemedyStep, ports: RepairPorts, task: StepTa
   }
   const message = isDone ? 'not needed' : await ports.runCommand(step, task);
   if (until !== undefined) {
-    await waitUntil(until, ports, task);
+    await (step.isRepeated ? repeatUntil(until, step, ports, task) : waitUntil(until, ports, task));
   }
   return (isDone ? undefined : message) ?? (until && describeCondition(until)) ?? message ?? 'done';
 }

@@ -24,6 +24,8 @@ export interface RemedyStep {
   readonly isFirstStart?: boolean;
   /** True for a restart that only speeds up what the kubelet does by itself. A resumed repair may not need it. */
   readonly isOnlyForSpeed?: boolean;
+  /** True if the command can have no effect. `repair` repeats it until `until` has held for a moment. */
+  readonly isRepeated?: boolean;
   /** Exit codes that are no failure, such as 1 of `pkill`. */
   readonly acceptedCodes?: readonly number[];
   /** The command is skipped if this holds. */

@@ -48,7 +48,8 @@ export function superviseContainer(container: ContainerHandle, member: Supervise
     return { ...observed, ...(state === 'paused' && { wake: unpause }) };
   }
   const { stop, start, wake, restart } = ofUnit ?? {
-    stop: () => [{ ...stopping, ...createStep('stop') }],
+    // Podman before 4.6 ignores a stop between two runs of a failing container, and then restarts it.
+    stop: () => [{ ...stopping, ...createStep('stop'), ...(runtime === 'podman' && { isRepeated: true }) }],
     start: startWith('start'),
     wake: startWith(state === 'stopped' ? 'start' : 'restart'),
     restart: startWith('restart'),

@@ -230,3 +230,25 @@ test('the way back to the old data parks the manifest only if it is in place', (
   assert.deepEqual(list('/p'), rest);
   assert.deepEqual(list(), rest.toSpliced(2, 1));
 });
+
+test('a stop that the runtime ignores between two runs is repeated until it lasts', async () => {
+  let [nowMs, isStopped] = [0, false];
+  const isBetweenRuns = () => nowMs % 1_000 < 600;
+  const ports: RepairPorts = {
+    holds: async () => isStopped || isBetweenRuns(),
+    async runCommand() {
+      isStopped ||= !isBetweenRuns();
+      return undefined;
+    },
+    findStartObstacle: async () => undefined,
+    findWaitObstacle: async () => undefined,
+    record: async () => {},
+    nowMs: () => nowMs,
+    async pause(ms) {
+      nowMs += ms;
+    },
+  };
+  const step = stepOf('podman stop etcd', { isRepeated: true, until: { kind: 'etcd-stopped' } });
+  await runStep(step, ports, { stop: new AbortController().signal, onWait() {} });
+  assert.ok(isStopped);
+});
