@@ -87,10 +87,10 @@ async function areTwoProcesses(context: ProbeContext, ...both: [Responder, Respo
       return reading?.memberId === status.memberId ? reading.startedAtMs : undefined;
     }),
   );
-  if (one !== undefined && other !== undefined) {
-    return one !== other;
+  if (one !== undefined && other !== undefined && one !== other) {
+    return true;
   }
-  // Without metrics: the Raft index of one process never decreases.
+  // Metrics may be missing, and a clone of a running machine keeps the start time. The Raft index of one process never decreases.
   const [behind, ahead] = both[0].status.raftIndex < both[1].status.raftIndex ? both : [both[1], both[0]];
   if (behind.status.raftIndex === ahead.status.raftIndex) {
     return false;
