@@ -37,6 +37,7 @@ import { findingText, formatTitle } from '../../shared/output/findings.js';
 import { indent } from '../../shared/output/indent.js';
 import { createPrinter } from '../../shared/output/printer.js';
 import { linesText, write } from '../../shared/output/write.js';
+import { gateFileLines, mayShowValues } from '../value-gate.js';
 import { describeRunningPrograms } from './running-programs.js';
 import type { RepairSession } from './session.js';
 import { verifyRepair } from './verify.js';
@@ -100,7 +101,7 @@ export async function printOutcome(
         message: step.message,
         durationMs: step.durationMs,
       })),
-      findings: findings.map((finding) => findingJson(finding, flags)),
+      findings: findings.map((finding) => findingJson(gateFileLines(finding, invocation), flags)),
       afterwards: advice,
     }),
     text: () =>
@@ -108,8 +109,10 @@ export async function printOutcome(
         // After a signal, the program prints only the signal in place of the error.
         ...(isSuccess || invocation.io.signal.aborted ? [indent(message, 0, columns)] : []),
         ...(result === undefined ? [] : [`  audit log: ${result.auditPath}`]),
-        ...edits.flatMap(describeEdit),
-        ...(headline === undefined ? [] : [findingText(headline, flags, columns, { isBrief: true })]),
+        ...edits.flatMap((edit) => describeEdit(mayShowValues(invocation) ? edit : { ...edit, lines: [] })),
+        ...(headline === undefined
+          ? []
+          : [findingText(gateFileLines(headline, invocation), flags, columns, { isBrief: true })]),
         ...(others.length === 0 ? [] : [`Triage ${headline === undefined ? 'still' : 'also'} reports:`]),
         ...others.map((finding) => indent(formatTitle(finding), 2, columns)),
         ...advice.flatMap(({ text, commands }) => [

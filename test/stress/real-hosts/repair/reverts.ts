@@ -98,15 +98,16 @@ export const revertCases: readonly RepairCase[] = [
   onMaster(
     'typo-under-limit-range',
     'a typo goes, and the limit that only the mirror pod has is not written',
-    async ({ host, repair }) => {
+    async ({ host }) => {
       await addLimitRange(host);
       await addFlag(host, '--goaway-chance=0');
       const hash = await waitForRecord(host, '--goaway-chance');
       assert.match(await host.run(`${getApiServer} -o yaml`), /memory: 128Mi/u);
       const before = await read(host, 'kube-apiserver');
-      await edit(host, 'kube-apiserver', 's/--goaway-chance/--goaway-chanse/');
+      await edit(host, 'kube-apiserver', 's/--goaway-chance=0/--goaway-chanse=QZJ/');
       await waitForLog(host, 'unknown flag: --goaway-chanse');
-      await repair(host);
+      // The value of an unknown flag may be a secret.
+      assert.doesNotMatch(await runRepair(host), /QZJ/u);
       assert.equal(await read(host, 'kube-apiserver'), before);
       assert.equal(await readRunningHash(host, 'kube-apiserver'), hash);
     },
