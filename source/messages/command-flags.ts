@@ -14,6 +14,8 @@ export interface CommandFlags {
   readonly implied?: readonly string[];
   /** Set if a command without flags would open another cluster of this host, so that every command must name this cluster. */
   readonly isAmongSeveral?: true;
+  /** Set if this host's files have led to the cluster, although the host may be a clone. A change then needs `implied`. */
+  readonly mayBeClone?: true;
   /** Set if the endpoints are `endpointPlaceholder`. The commands that take `--data-dir` get these values instead. */
   readonly withoutAddress?: { readonly dataDirectory: string | undefined; readonly flags: readonly string[] };
   /** The flags among `etcdscope` that stand for the current context, because `context use` can change that context. */

@@ -292,6 +292,7 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
     }),
     ...findAssignments(resolved, io.env),
     ...(resolved.localRoutes && { reachedUrls: resolved.localRoutes.reachedUrls }),
+    ...(resolved.mayBeClone && { mayBeClone: true as const }),
     ...(missingSudo && { programAsRoot: `sudo ${missingSudo.etcdscope}`, hostSudo: resolved.hostSudo }),
   };
   const commandFlags = resolved.needsEndpoints ? nameChosenCluster(ofConnection, resolved) : ofConnection;

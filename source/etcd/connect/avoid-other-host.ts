@@ -40,8 +40,11 @@ interface LocalConnection {
   readonly notes: readonly string[];
 }
 
+/** `may-be-clone`: the host lacks its member's address, and nothing shows whether it has moved or is a clone. */
+type HostCheck = LocalConnection | 'may-be-clone' | undefined;
+
 /**
- * Returns the connection of a diagnosis if another host responds for this host's member. Otherwise undefined.
+ * Returns the connection of a diagnosis if another host responds for this host's member.
  * @throws ConnectionError for any other command on such a host
  */
 export async function avoidOtherHost(
@@ -49,7 +52,7 @@ export async function avoidOtherHost(
   etcd: HostEtcd | undefined,
   host: HostFiles,
   inputs: HostCheckInputs,
-): Promise<LocalConnection | undefined> {
+): Promise<HostCheck> {
   return (
     etcd && ((await avoidTakenAddress(found, etcd, host, inputs)) ?? avoidOriginal(found, etcd, host, inputs))
   );
@@ -84,7 +87,7 @@ async function avoidOriginal(
   etcd: HostEtcd,
   host: HostFiles,
   { acceptsConnections, hasStartFault, startsMember, flags, env }: HostCheckInputs,
-): Promise<LocalConnection | undefined> {
+): Promise<HostCheck> {
   const own = parseEndpointUrl(endpoint ?? '');
   if (endpoint === undefined || own === undefined || (await host.actualPath('/')) !== '/') {
     return undefined;
@@ -99,6 +102,14 @@ async function avoidOriginal(
   const original = await findOriginal({ host, etcd, endpoint, ...pair, acceptsConnections });
   if (original === undefined) {
     return undefined;
+  }
+  if (original.state === 'unknown' && hasStartFault === undefined) {
+    const doubt = `this host may be a clone, because its etcd member may run on another host, at ${original.url}`;
+    throw new ConnectionError(doubt, 'other', adviseEndpoints());
+  }
+  if (original.state !== 'running') {
+    // `repair` moves the member to this host, and its plan says so.
+    return startsMember === true ? undefined : 'may-be-clone';
   }
   const problem = `this host may be a clone, because its etcd member runs on another host, at ${original.url}`;
   // Unless triage finds why etcd cannot start, it would advise how to connect the clone to the original's peers.

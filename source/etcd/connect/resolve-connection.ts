@@ -102,6 +102,8 @@ export interface Resolved {
   readonly localRoutes?: LocalRoutes | undefined;
   /** See `CommandFlags`. */
   readonly hostSudo?: Sudo;
+  /** See `CommandFlags`. */
+  readonly mayBeClone?: boolean;
   /** Takes the place of `ownMember` for given endpoints, because most commands do not need that search. */
   readonly findOwnMember?: () => Promise<HostEtcd | undefined>;
   /** True if only a process or a container runtime led to the endpoints. */
@@ -241,12 +243,13 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
   if (discovery.found !== undefined) {
     const own = await preferLoopback(discovery.found, discovery.etcd, host);
     const probing = { ...inputs, acceptsConnections: probeOnce(inputs.acceptsConnections) };
+    const check = await avoidOtherHost(own, discovery.etcd, host, probing);
     return {
       ...found,
       ownMember: discovery.etcd,
       sqlStore: discovery.sqlStore,
-      ...((await avoidOtherHost(own, discovery.etcd, host, probing)) ??
-        (await resolveEndpoints(own, discovery, registry, probing))),
+      mayBeClone: check === 'may-be-clone',
+      ...(typeof check === 'object' ? check : await resolveEndpoints(own, discovery, registry, probing)),
     };
   }
   const wantsTls = isGiven('cacert', 'cert', 'insecure-skip-tls-verify', 'tls-server-name');

@@ -44,10 +44,9 @@ async function startMember(host: NamespaceHost, settings: Settings, name: string
 /** etcd derives the ids from the settings. Both members have the same revision and Raft index too. */
 async function startBoth(t: TestContext, settings: Settings) {
   const [first = assert.fail(), clone = assert.fail(), laptop = assert.fail()] = await createHosts(t, 3);
-  const [ofOriginal, ofClone] = await Promise.all([
-    startMember(first, settings, 'original'),
-    startMember(clone, settings, 'clone'),
-  ]);
+  // One after the other, because Linux records the start of a process in ticks of 10 ms.
+  const ofOriginal = await startMember(first, settings, 'original');
+  const ofClone = await startMember(clone, settings, 'clone');
   return { clone, laptop, ofOriginal, ofClone };
 }
 
@@ -170,6 +169,54 @@ for (const [kind, names] of [
     );
   });
 }
+
+test('a clone refuses if the metrics of its original are late', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { clone, ofOriginal, ofClone } = await startBoth(t, listSettings('http'));
+  await ofClone.kill();
+  ofOriginal.freeze();
+  const { code, output } = await clone.start('etcdscope snapshot save --dir .').ended;
+  assert.notEqual(code, 0, output);
+  assert.match(output, /may be a clone.*10\.9\.0\.1:2379.*--endpoints/su);
+});
+
+test('while its original is down, a clone changes the cluster only with the printed flags', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const [clone = assert.fail(), ...hosts] = (await createHosts(t, 4)).toReversed();
+  const [first = assert.fail(), second = assert.fail()] = hosts.reverse();
+  const settingsOf = ({ address }: NamespaceHost, index: number) => ({
+    ...listSettings('http'),
+    NAME: `m${index + 1}`,
+    INITIAL_ADVERTISE_PEER_URLS: `http://${address}:2380`,
+    ADVERTISE_CLIENT_URLS: `http://${address}:2379`,
+    INITIAL_CLUSTER: hosts.map((host, at) => `m${at + 1}=http://${host.address}:2380`).join(),
+  });
+  const [original] = await Promise.all(
+    hosts.map((host, index) => startMember(host, settingsOf(host, index), 'original')),
+  );
+  await second.run('etcdctl user add root:pw && etcdctl auth enable');
+  await original?.kill();
+  await install(clone, settingsOf(first, 0));
+  await clone.run(`cp -a ${first.root}/var/lib/etcd /var/lib/`);
+  const asRoot = (command: string) => `ETCDCTL_USER=root:pw ${command}`;
+  const read = () => second.run(asRoot('etcdctl get who --print-value-only'));
+  await eventuallySucceeds('the others have a leader', read);
+
+  let printed = '';
+  for (const command of ['member remove m1', 'defrag', 'put who clone']) {
+    const { code, output } = await clone.start(asRoot(`etcdscope ${command} --yes`)).ended;
+    assert.notEqual(code, 0, output);
+    printed = /may be a clone.*run etcdscope with (.*) \(✖ above\)/u.exec(output)?.[1] ?? assert.fail(output);
+  }
+  assert.equal(await read(), 'original\n');
+  assert.match(await second.run(asRoot('etcdctl member list')), /, m1, /u);
+  await clone.run(asRoot(`etcdscope put who meant --yes ${printed}`));
+  assert.equal(await read(), 'meant\n');
+});
 
 test("a member's host with a copy of another member's data is no clone", async (t) => {
   if (!haveEtcd(t, '3.6')) {

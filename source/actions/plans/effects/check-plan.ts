@@ -3,13 +3,15 @@ import { findHostEtcd } from '../../../triage/evidence/host/own-member.js';
 import { addHostReport, MetricsReader } from '../../../triage/probe.js';
 import { canRun, failedChecks, type PlanCheck, type PlanDraft } from '../plan.js';
 import { listEffects, type StepEffect } from '../step-kinds.js';
+import { checkClone } from './clone.js';
 import { addNeededMetrics, type CheckPorts, deriveChecks, deriveHostChecks } from './derive-checks.js';
 import type { KeysEffect } from './effect.js';
 import { sumVolumes } from './write-volume.js';
 
 /** Adds the checks that follow from the effects of the steps. Every plan passes through here before it is shown. */
 export async function checkPlan<Plan extends PlanDraft>(given: Plan, ports: CheckPorts): Promise<Plan> {
-  const plan = await checkHostSteps(given, ports);
+  const ofClone = checkClone(given, ports.commandFlags);
+  const plan = await checkHostSteps(addChecks(given, ofClone, [...ofClone, ...given.checks]), ports);
   const [first] = plan.steps;
   if (first === undefined || plan.evidence === undefined) {
     return plan;

@@ -5,6 +5,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 import { checkFileWrite } from '../../../etcd/files/write-guard.js';
+import type { CommandFlags } from '../../../messages/command-flags.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import {
   findRespondingLeader,
@@ -42,6 +43,7 @@ export interface CheckPorts extends DiskPorts {
     EtcdClient,
     'kv' | 'cluster' | 'watch' | 'lease' | 'maintenance' | 'metricsPage' | 'commandTimeoutMs'
   >;
+  readonly commandFlags?: CommandFlags | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Wall time in milliseconds. */
   nowMs(): number;

@@ -42,8 +42,8 @@ function startStep(effect: KeysEffect = writeOf({ storedBytes: 500e6 }), scene: 
   };
   const ports = portsOf(scene);
   const checks = new BatchChecks(effect, evidence, {
-    commandFlags: noCommandFlags,
     ...ports,
+    commandFlags: noCommandFlags,
     client: { ...ports.client, maintenance: { ...ports.client.maintenance, status } },
     nowMs: () => cluster.nowMs,
     pause: async (ms) => {
