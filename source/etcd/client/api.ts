@@ -72,7 +72,7 @@ export interface WatchOptions {
   readonly filters?: readonly etcd.WatchCreateRequest_FilterType[];
   /** True for a watch that reads the past, and is cancelled at the present. It gets `progress` as soon as it is there. */
   readonly isReplay?: boolean;
-  /** Awaited before each page of the changes that come from the write-ahead log, faster than a reader may take them. */
+  /** Awaited before each page of the changes from the write-ahead log, and briefly between the parts of a backlog. */
   readonly pace?: () => Promise<void>;
   /** Gets local work that delays the next message: reading the write-ahead log, or decrypting. */
   readonly onDelay?: (work: Promise<unknown>) => void;

@@ -162,14 +162,11 @@ export class WatchCourse {
     if (response.events.length === 0 && waiting.length === 0 && !response.fragment) {
       return this.receiveProgress(revisionOf(response));
     }
-    let wholeCount = 0;
-    for (const event of this.#withoutOlder(response.events)) {
-      if (event.kv?.modRevision !== waiting.at(-1)?.kv?.modRevision) {
-        wholeCount = waiting.length;
-      }
-      waiting.push(event);
-    }
-    const events = waiting.splice(0, response.fragment ? wholeCount : waiting.length);
+    const events = waiting.concat(this.#withoutOlder(response.events));
+    // The last revision of a fragment may continue in the next fragment.
+    const openRevision = events.at(-1)?.kv?.modRevision;
+    const wholeCount = events.findLastIndex(({ kv }) => kv?.modRevision !== openRevision) + 1;
+    this.#fragments = response.fragment ? events.splice(wholeCount) : [];
     const last = events.at(-1);
     if (last === undefined) {
       return [];

@@ -505,6 +505,7 @@ function openWatch(
   return {
     course: new WatchCourse(options),
     onResponse: options.onResponse,
+    pace: options.pace,
     loginRenewed: false,
     refusedFor: undefined,
     get ended() {

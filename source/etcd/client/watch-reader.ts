@@ -1,11 +1,18 @@
 import type { Readable } from 'node:stream';
 import { WatchResponse } from '../../../proto/generated/etcdserverpb.js';
-import { decodeMessage } from '../../../proto/wire.js';
+import { Event } from '../../../proto/generated/mvccpb.js';
+import { decodeMessage, nestedEnd } from '../../../proto/wire.js';
 
 /** A turn of the event loop ends at this cost, in bytes. Listeners need about 2 ms for it. */
 const turnCostMax = 200_000;
 /** The cost of an event or a response, apart from its bytes. */
 const entryCost = 1_000;
+
+/**
+ * Events that wait for a pipe outlive the young generation of the heap, which costs a tenth of a replay. So a turn waits
+ * for the listener, but only briefly, because a watch that falls behind loads etcd.
+ */
+const paceMaxMs = 2;
 
 const eventsTag = (11 << 3) | 2;
 
@@ -13,6 +20,8 @@ export interface WatchReaderParts {
   /** True for a watch that needs each response as the server sent it. */
   needsWholeResponses(watchId: bigint): boolean;
   onResponse(response: WatchResponse): void;
+  /** Resolves once the listener of a watch has worked off what it got. */
+  pace?(watchId: bigint): Promise<void> | undefined;
   /** Called for bytes that cannot be decoded. */
   onError(error: unknown): void;
 }
@@ -62,15 +71,24 @@ export class WatchReader {
         return;
       }
       if (this.#turnCost === 0) {
-        setImmediate(() => {
-          this.#turnCost = 0;
-          this.#read();
-        });
+        setImmediate(() => void this.#beginTurn(slice.response.watchId));
       }
       this.#turnCost += slice.bytes + entryCost * Math.max(1, slice.response.events.length);
       this.#parts.onResponse(slice.response);
     }
     this.#stream.pause();
+  }
+
+  async #beginTurn(watchId: bigint): Promise<void> {
+    const paced = this.#parts.pace?.(watchId);
+    if (paced !== undefined) {
+      const { promise: waited, resolve } = Promise.withResolvers<void>();
+      const timer = setTimeout(resolve, paceMaxMs);
+      await Promise.race([paced, waited]);
+      clearTimeout(timer);
+    }
+    this.#turnCost = 0;
+    this.#read();
   }
 
   #decodeNext(): Slice | undefined {
@@ -98,8 +116,8 @@ function* decodeInSlices(
   while (end < bytes.length) {
     yield { response: { ...head, events, fragment: true }, bytes: end - start };
     start = end;
-    end += measureSlice(bytes.subarray(start));
-    events = WatchResponse.decode(bytes.subarray(start, end)).events;
+    const slice = readEvents(bytes.subarray(start));
+    [end, events] = [start + slice.length, slice.events];
   }
   yield { response: { ...head, events }, bytes: end - start };
 }
@@ -114,5 +132,21 @@ function measureSlice(bytes: Uint8Array): number {
       events += Number(tag === eventsTag);
     }
     return reader.pos;
+  });
+}
+
+/** Decodes the next events, up to the event that fills a turn. */
+function readEvents(bytes: Uint8Array): { readonly events: Event[]; readonly length: number } {
+  return decodeMessage(WatchResponse.typeName, bytes, (reader, end) => {
+    const events: Event[] = [];
+    while (reader.pos < end && reader.pos + events.length * entryCost < turnCostMax) {
+      const tag = reader.uint32();
+      if (tag === eventsTag) {
+        events.push(Event.read(reader, nestedEnd(reader, end)));
+      } else {
+        reader.skipType(tag & 7);
+      }
+    }
+    return { events, length: reader.pos };
   });
 }

@@ -30,6 +30,7 @@ export const watchPolicy = { ...quorumReadPolicy('watch'), inEveryEtcd: true };
 export interface Watch {
   readonly course: WatchCourse;
   readonly onResponse?: WatchOptions['onResponse'];
+  readonly pace?: WatchOptions['pace'];
   readonly ended: boolean;
   /** True after a new login because of a refusal. The next refusal is final. */
   loginRenewed: boolean;
@@ -103,6 +104,7 @@ export class WatchStream {
     this.#reader = new WatchReader(this.#stream, {
       needsWholeResponses: (watchId) => this.#live.get(watchId)?.watch.onResponse !== undefined,
       onResponse: (response) => this.#receive(response),
+      pace: (watchId) => this.#live.get(watchId)?.watch.pace?.(),
       onError: (error) => this.#end(error),
     });
     this.#stream.on('error', (error) => this.#end(error));

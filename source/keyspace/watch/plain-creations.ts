@@ -18,6 +18,18 @@ const isOrdinary = (key: ByteString, kv: KeyValue): boolean =>
   findBypassUser(kv) === undefined &&
   findStoredForm(kv.value) === undefined;
 
+const hasSameFacts = (one: KeyValue, other: KeyValue): boolean =>
+  one.modRevision === other.modRevision &&
+  one.createRevision === other.createRevision &&
+  one.version === other.version &&
+  one.lease === other.lease;
+
+const formatFacts = ({ createRevision, modRevision, version, lease }: KeyValue): Buffer =>
+  Buffer.from(
+    `,"createRevision":${createRevision},"modRevision":${modRevision},"version":${version}${lease === 0n ? '' : `,"lease":"${hexLease(lease)}"`},"value":`,
+    'latin1',
+  );
+
 /**
  * Returns the lines of `formatChangeLines` for replayed events without a known time, in half of its time. Returns undefined
  * unless each event creates an ordinary key with a plain text.
@@ -44,6 +56,7 @@ export function formatPlainCreations(
   const [text, offset] = [span.toString('latin1'), span.byteOffset];
   const read = ({ byteOffset, length }: Uint8Array): ByteString =>
     text.slice(byteOffset - offset, byteOffset - offset + length);
+  let facts: { readonly kv: KeyValue; readonly text: Buffer } | undefined;
   for (const { kv } of events) {
     json.writeBytes(start);
     if (
@@ -54,10 +67,11 @@ export function formatPlainCreations(
     ) {
       return undefined;
     }
-    json.writeInteger(',"createRevision":', kv.createRevision);
-    json.writeInteger(',"modRevision":', kv.modRevision);
-    json.writeInteger(',"version":', kv.version);
-    json.writeAscii(kv.lease === 0n ? ',"value":' : `,"lease":"${hexLease(kv.lease)}","value":`);
+    // The keys of one transaction mostly have the same facts.
+    if (facts === undefined || !hasSameFacts(kv, facts.kv)) {
+      facts = { kv, text: formatFacts(kv) };
+    }
+    json.writeBytes(facts.text);
     if (!json.writeString(kv.value, whole)) {
       return undefined;
     }

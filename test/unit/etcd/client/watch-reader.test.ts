@@ -143,3 +143,17 @@ test('a damaged response is an error, and none of its slices ends the batch', as
   });
   assert.equal(errors.length, 1);
 });
+
+test('a listener that never catches up slows a backlog down, and does not stop it', async () => {
+  const events = Array.from({ length: 2_000 }, (_, index) => createEvent(index + 2, 1));
+  const [received, paced]: [Event[], bigint[]] = [[], []];
+  await readAll([encode(events)], {
+    onResponse: (response) => received.push(...response.events),
+    pace(id) {
+      paced.push(id);
+      return new Promise(() => {});
+    },
+  });
+  assert.deepEqual(received.map(nameOf), events.map(nameOf));
+  assert.deepEqual([...new Set(paced)], [watchId]);
+});
