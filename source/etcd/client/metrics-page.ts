@@ -6,6 +6,7 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { readStream } from '../../../node-core/shared/read-stream.js';
 import { connectVerified } from '../../../node-core/shared/trust/handshake.js';
 import { debugLog, msSince } from '../../base/debug/debug-log.js';
+import { isLoopback } from '../../host/network/address-syntax.js';
 import type { MetricsCallOptions } from './api.js';
 import { dialOptions, type EndpointAddress } from './endpoint-address.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';
@@ -39,7 +40,8 @@ export async function readMetricsPage(
     host: address.host,
     port: address.port,
     path: '/metrics',
-    headers: { accept: 'text/plain', 'accept-encoding': 'gzip' },
+    // Compression only costs time on this host.
+    headers: { accept: 'text/plain', 'accept-encoding': isLoopback(address.host) ? 'identity' : 'gzip' },
     createConnection: () => openSocket(address, secure),
     signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
   });

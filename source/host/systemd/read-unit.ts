@@ -1,4 +1,4 @@
-import { type HostFiles, listNames, readText } from '../host-files.js';
+import { type HostFiles, listNames, oncePerHost, readText } from '../host-files.js';
 import { splitWords, type Variables } from '../shell-words.js';
 import { parseEnvironmentFile } from './environment-file.js';
 import { parseServiceUnit, type ServiceUnit } from './service-unit.js';
@@ -20,7 +20,9 @@ export const unitDirectories = ['/etc', '/run', '/usr/local/lib', '/usr/lib', '/
 );
 
 /** Returns the paths by name. @param below a folder in each directory of units, such as `/etcd.service.d` */
-export async function listUnitFiles(
+export const listUnitFiles = oncePerHost(readUnitFiles, (...args) => args.join(' '));
+
+async function readUnitFiles(
   host: HostFiles,
   below = '',
   directories = unitDirectories,

@@ -1,7 +1,7 @@
 import { type HostFiles, hasAny } from '../../../host/host-files.js';
 import type { HostEtcd, Installation } from '../../distributions/installation.js';
 import { controlPlaneOf } from '../../distributions/registry.js';
-import type { DiscoveryPlace } from './candidate.js';
+import type { Candidate, DiscoveryPlace } from './candidate.js';
 import { probePlace } from './forced-cluster.js';
 import { findFirst, ignoreUnreadable } from './optional-files.js';
 import { apiServer } from './places/api-server.js';
@@ -32,7 +32,19 @@ export const places: readonly DiscoveryPlace[] = [
 
 /** Finds the member on this host without reading its certificates. undefined when this user can see none. */
 export function findMemberOfFiles(host: HostFiles): Promise<HostEtcd | undefined> {
-  return ignoreUnreadable(findFirst(places, async (place) => (await probePlace(place, host))?.etcd));
+  return ignoreUnreadable(findFirst(startProbes(host), async ({ probing }) => (await probing)?.etcd));
+}
+
+/** A kubeadm master needs only the first place. The others are probed together, because most of their files are missing. */
+function* startProbes(host: HostFiles): Iterable<{ readonly probing: Promise<Candidate | undefined> }> {
+  const start = (place: DiscoveryPlace) => {
+    const probing = probePlace(place, host);
+    // Nobody awaits the places after the first result.
+    probing.catch(() => undefined);
+    return { probing };
+  };
+  yield* places.slice(0, 1).map(start);
+  yield* places.slice(1).map(start);
 }
 
 /**
