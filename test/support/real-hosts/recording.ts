@@ -1,4 +1,4 @@
-/** The observations of a real broken master, as plain data. */
+/** The observations of a real broken host, as plain data. */
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,10 @@ export interface Recording {
   readonly files: Readonly<Record<string, string>>;
 }
 
-const directory = join(import.meta.dirname, '../../fixtures/outages');
+/** `outages`: the named outages of real masters. `states`: what the game day and the disagreements have met. */
+type Collection = 'outages' | 'states';
+
+const locate = (collection: Collection): string => join(import.meta.dirname, '../../fixtures', collection);
 const suffix = '.json.gz';
 
 /** Adds a tag to the values that JSON lacks. */
@@ -45,16 +48,16 @@ export const parseData = (text: string) =>
     return value?.$type === undefined ? value : revivers[value.$type]?.(value.value as never);
   });
 
-export const saveRecording = (name: string, recording: Recording) =>
-  writeFileSync(join(directory, name + suffix), gzipSync(formatData(recording), { level: 9 }));
+export const saveRecording = (name: string, recording: Recording, collection: Collection = 'outages') =>
+  writeFileSync(join(locate(collection), name + suffix), gzipSync(formatData(recording), { level: 9 }));
 
-export const readRecording = (name: string): Recording =>
-  parseData(String(gunzipSync(readFileSync(join(directory, name + suffix)))));
+export const readRecording = (name: string, collection: Collection = 'outages'): Recording =>
+  parseData(String(gunzipSync(readFileSync(join(locate(collection), name + suffix)))));
 
-export const readRecordings = (): ReadonlyMap<string, Recording> =>
+export const readRecordings = (collection: Collection = 'outages'): ReadonlyMap<string, Recording> =>
   new Map(
-    readdirSync(directory)
+    readdirSync(locate(collection))
       .filter((file) => file.endsWith(suffix))
       .map((file) => file.slice(0, -suffix.length))
-      .map((name) => [name, readRecording(name)]),
+      .map((name) => [name, readRecording(name, collection)]),
   );

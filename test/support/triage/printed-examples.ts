@@ -4,7 +4,7 @@ import { chmod } from 'node:fs/promises';
 import { findRepairAdvice } from '../../../source/actions/repair/advice.js';
 import { machineHostFiles } from '../../../source/host/host-files.js';
 import { diagnose } from '../../../source/triage/diagnose.js';
-import type { Diagnosis } from '../../../source/triage/result/diagnosis.js';
+import type { Diagnosis, Examined } from '../../../source/triage/result/diagnosis.js';
 import { needsRepairAdvice, type RepairAdvice } from '../../../source/triage/result/repair-advice.js';
 import { joinJudgements } from '../../../source/triage/rules/join-judgements.js';
 import { createHostTree } from '../hosts/host-tree.js';
@@ -16,13 +16,14 @@ import { type Recording, readRecordings } from '../real-hosts/recording.js';
 import { diagnoseEvidence } from './diagnosis.js';
 import { exampleClusters } from './example-clusters.js';
 
-interface Example {
+export interface Example {
   readonly name: string;
-  readonly diagnosis: Diagnosis;
+  /** The examples of Kubernetes have no observations. */
+  readonly diagnosis: Diagnosis | Examined;
   readonly advice?: RepairAdvice | undefined;
 }
 
-async function diagnoseRecording(name: string, { observations, files }: Recording): Promise<Example> {
+export async function diagnoseRecording(name: string, { observations, files }: Recording): Promise<Example> {
   const diagnosis = diagnose(observations, machineRules);
   if (!needsRepairAdvice(diagnosis)) {
     return { name, diagnosis };
