@@ -1,6 +1,6 @@
 /**
  * Writes the parts of `docs/` that are generated from the program's own data: the index of commands,
- * the JSON fields and the messages of a failed start.
+ * the JSON fields, the findings and the causes of a failed start.
  *
  *   npm run docs
  */

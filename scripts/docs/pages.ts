@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { commandTables, exitCodeTable } from './commands.js';
+import { findingTables } from './findings.js';
 import { jsonSections } from './json/reference.js';
 import { chineseMessageTables, messageTables } from './start-failures.js';
 
@@ -9,6 +10,7 @@ const folder = path.join(import.meta.dirname, '../../docs');
 /** Functions that generate parts of pages, by page and marker. */
 const madeParts: Readonly<Record<string, Readonly<Record<string, () => string | Promise<string>>>>> = {
   'reference/commands.md': { list: commandTables, 'exit codes': exitCodeTable },
+  'reference/findings.md': findingTables,
   'reference/json.md': { fields: jsonSections },
   'reference/start-failures.md': messageTables,
   'zh-CN/start-failures.md': chineseMessageTables,

@@ -1,13 +1,14 @@
 /** The catalogue of messages as the tables of docs/reference/start-failures.md and of its Chinese version. */
 
-import { fatalMessages, waitingMessages } from '../../source/triage/evidence/start/messages/etcd.js';
+import { fatalMessages, waitingMessages } from '../../source/triage/evidence/start/causes/etcd.js';
 import {
   kernelMessages,
   kubeletMessages,
   podMessages,
   systemdMessages,
-} from '../../source/triage/evidence/start/messages/host.js';
-import type { Catalogue, KnownMessage } from '../../source/triage/evidence/start/messages/message.js';
+} from '../../source/triage/evidence/start/causes/host.js';
+import type { Catalogue, KnownMessage } from '../../source/triage/evidence/start/causes/known-cause.js';
+import { unloggedCauses } from '../../source/triage/evidence/start/causes/unlogged.js';
 import { anchor, code, sentence, table } from './markdown.js';
 import { chineseCauses } from './start-failures.zh-CN.js';
 
@@ -53,5 +54,12 @@ function listTables({ head, describe }: Language): Readonly<Record<string, () =>
   );
 }
 
-export const messageTables = listTables(english);
+export const messageTables = {
+  ...listTables(english),
+  unlogged: () =>
+    table(
+      ['code', 'cause'],
+      Object.entries(unloggedCauses).map(([id, { when }]) => [anchor(id) + code(id), when]),
+    ),
+};
 export const chineseMessageTables = listTables(chinese);

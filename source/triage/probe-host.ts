@@ -20,3 +20,4 @@ export { findResponsivePort } from './collect/peers/host-signs.js';
 export { examineStart } from './collect/start/examine-start.js';
 export { chooseMovedManifest, type ProofTask, proveManifest } from './collect/start/prove-manifest.js';
 export { examineServices } from './collect/start/supervisor/kubelet.js';
+export { isOfCertificate } from './evidence/start/cause.js';

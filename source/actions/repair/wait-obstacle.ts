@@ -5,8 +5,8 @@ import { formatFacts } from '../../triage/evidence/facts.js';
 import { findLocal } from '../../triage/evidence/host/own-member.js';
 import type { ApiServerLog } from '../../triage/evidence/kubernetes/evidence.js';
 import type { StartCause } from '../../triage/evidence/start/cause.js';
-import type { CauseId } from '../../triage/evidence/start/cause-ids.js';
-import { kubeletMessages } from '../../triage/evidence/start/messages/host.js';
+import type { CauseId } from '../../triage/evidence/start/causes/catalogue.js';
+import { kubeletMessages } from '../../triage/evidence/start/causes/host.js';
 import type { ExaminedStart } from '../../triage/probe.js';
 import type { RemedyContext } from './remedy.js';
 

@@ -9,7 +9,6 @@ import { type HostFiles, openHost } from '../../host/host-files.js';
 import { setProbeRoutes } from '../../host/network/local-routes.js';
 import { observe } from '../../host/observe.js';
 import { collectGaps, describeGaps } from '../../host/probe-budget.js';
-import { isOfCertificate } from '../../triage/evidence/start/cause.js';
 import type { ReadHost } from '../../triage/probe.js';
 import type { CommandIo } from './command.js';
 import { writeHint } from './output/hint.js';
@@ -66,7 +65,7 @@ export async function hasStartFault(
   isListening: boolean,
   io: CommandIo,
 ): Promise<boolean> {
-  const { examineConfiguration } = await import('../../triage/probe-host.js');
+  const { examineConfiguration, isOfCertificate } = await import('../../triage/probe-host.js');
   const { closeGaps } = await import('../../host/close-gaps.js');
   const check = async (): Promise<boolean> => {
     const { causes } = await examineConfiguration(openHost(io.env), etcd, { nowMs: io.now() });

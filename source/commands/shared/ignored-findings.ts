@@ -10,9 +10,11 @@ async function describeUnknownNames(names: readonly string[]): Promise<readonly 
   if (names.length === 0) {
     return [];
   }
-  const { etcdRules, kubernetesRules, upgradeRules } = await import('../../triage/single-rules.js');
+  const { etcdRules, kubernetesRules, upgradeRules, listCodes } = await import(
+    '../../triage/single-rules.js'
+  );
   const rules = [...etcdRules, ...kubernetesRules, ...upgradeRules];
-  const known = rules.flatMap(({ id, codes }) => [...codes, id, `${id}-ok`, `${id}-unknown`]);
+  const known = rules.flatMap((rule) => [rule.id, ...listCodes(rule)]);
   return names
     .filter((name) => !known.includes(name))
     .map((name) => {

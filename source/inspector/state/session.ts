@@ -40,7 +40,7 @@ export interface ReadFile {
   readonly writtenMs: number;
   readonly members: readonly FileMember[];
   /** Set if the file is damaged. The findings say how far its keys can be trusted. */
-  readonly salvage?: readonly Finding<'salvage'>[] | undefined;
+  readonly salvage?: readonly Finding[] | undefined;
 }
 
 /** A cluster that this program has started, and may therefore break. */

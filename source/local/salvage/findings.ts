@@ -9,8 +9,11 @@ import { describeSalvage, showKey, summarizeSalvage, uncertainStates } from './t
 type UncertainState = (typeof uncertainStates)[number];
 
 declare module '../../triage/result/finding.js' {
-  interface CodeLists {
-    readonly salvage: 'salvaged-data' | `salvaged-keys-${UncertainState}`;
+  interface RuleLists {
+    readonly salvage: readonly {
+      readonly id: 'salvage';
+      readonly codes: Record<'salvaged-data' | `salvaged-keys-${UncertainState}`, unknown>;
+    }[];
   }
 }
 
@@ -25,9 +28,9 @@ const meanings: Readonly<Record<UncertainState, string>> = {
 const namesMax = 20;
 
 /** Returns the salvage as the findings of the inspector's triage pane. */
-export function judgeSalvage(salvage: Salvage): readonly Finding<'salvage'>[] {
+export function judgeSalvage(salvage: Salvage): readonly Finding[] {
   const { damage, sources, doubts } = describeSalvage(salvage, Number.POSITIVE_INFINITY);
-  const whole: Finding<'salvage'> = {
+  const whole: Finding = {
     rule: 'salvage',
     code: 'salvaged-data',
     severity: 'warning',
@@ -41,7 +44,7 @@ export function judgeSalvage(salvage: Salvage): readonly Finding<'salvage'>[] {
   return [whole, ...states.map((state) => judgeState(salvage, state))];
 }
 
-function judgeState(salvage: Salvage, state: UncertainState): Finding<'salvage'> {
+function judgeState(salvage: Salvage, state: UncertainState): Finding {
   const groups = listGroups(salvage).filter((group) => group[state] > 0);
   const list = (names: readonly string[], count: number): string =>
     `${names.join(', ')}${count > names.length ? `, and ${formatNumber(count - names.length)} more` : ''}`;

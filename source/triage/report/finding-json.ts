@@ -18,6 +18,7 @@ export function findingJson(
     commands = [],
     members: _members,
     group: _group,
+    scope: _scope,
     titleParts: _titleParts,
     shortTitle: _shortTitle,
     explainsSlowness: _explainsSlowness,

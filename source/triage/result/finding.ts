@@ -7,29 +7,37 @@ import { renderText } from '../../messages/render.js';
 import type { TypedCommand } from '../../messages/typed-command.js';
 import type { DiffLine } from '../evidence/changes/diff-lines.js';
 import { type Facts, formatFacts } from '../evidence/facts.js';
-import type { CauseId } from '../evidence/start/cause-ids.js';
+import type { CauseId } from '../evidence/start/causes/catalogue.js';
 import { buildTitle, type Title } from '../evidence/title.js';
 import type { LinkId } from './links.js';
-import type { RuleId } from './rule-id.js';
 import { isProblem, type Severity, sortWorstFirst } from './severity.js';
 import type { Trait } from './traits.js';
 
-/** Each list of rules adds its codes here by declaration merging, because this file must not import the rules. */
-export interface CodeLists {
-  readonly causes: CauseId;
+/** Each list of rules adds its type here by declaration merging, because this file must not import the rules. */
+export interface RuleLists {
+  readonly none: readonly never[];
 }
 
-export type FindingCode = CodeLists[keyof CodeLists];
+type ListedRule = RuleLists[keyof RuleLists][number];
+type CodeOf<Rule> = Rule extends { readonly codes: infer Codes } ? keyof Codes & string : never;
+
+export type RuleId = ListedRule['id'];
+export type FindingCode = CodeOf<ListedRule> | `${RuleId}-${'ok' | 'unknown'}`;
+
+/** See `Rule`. */
+export type RuleScope = 'local-member' | 'host' | 'sql-store';
 
 /** One result of a triage rule: what is wrong, why it matters and what to do next. */
-export interface Finding<Rule extends RuleId = RuleId> extends Title {
-  readonly rule: Rule;
+export interface Finding extends Title {
+  readonly rule: RuleId;
   /** Names the kind of finding. It never changes, is unique among all rules, and is the anchor in the manual. */
   readonly code: FindingCode;
   /** The traits that the rule declares for this code, and any that the rule adds for this finding. Not in the JSON. */
   readonly traits?: readonly Trait[];
   /** The heading under which a passed check is listed. It is not in the JSON. */
   readonly group?: RuleSubject | undefined;
+  /** The scope of its rule. It is not in the JSON. */
+  readonly scope?: RuleScope | undefined;
   readonly severity: Severity;
   /** The link of the chain that this problem breaks. */
   readonly link?: LinkId | undefined;
@@ -156,10 +164,7 @@ export function nextText({ next, commands = [] }: Advice, flags: CommandFlags): 
  * Accepts the warnings whose code or rule is in `names`, and the causes that are warnings only because of them. Critical
  * and unknown findings are never ignored, so that neither an outage nor a check that could not run can look healthy.
  */
-export function ignoreWarnings<Id extends RuleId>(
-  findings: readonly Finding<Id>[],
-  names: readonly string[],
-): readonly Finding<Id>[] {
+export function ignoreWarnings(findings: readonly Finding[], names: readonly string[]): readonly Finding[] {
   const isAccepted = (finding: Finding): boolean =>
     finding.severity === 'warning' &&
     (isNamed(finding, names) || finding.raisedBy?.every(isAccepted) === true);
@@ -182,10 +187,8 @@ export const findShownCode = ({ severity, ignored, code }: Finding): string | un
 const joinedMax = 3;
 
 /** Joins findings that could not be judged for the same reason, so that it is read once. */
-export function joinUnknown<Rule extends RuleId>(
-  findings: readonly Finding<Rule>[],
-): readonly Finding<Rule>[] {
-  const canJoin = ({ severity, next }: Finding<Rule>): boolean => severity === 'unknown' && next === '';
+export function joinUnknown(findings: readonly Finding[]): readonly Finding[] {
+  const canJoin = ({ severity, next }: Finding): boolean => severity === 'unknown' && next === '';
   const alike = Map.groupBy(findings.filter(canJoin), ({ evidence }) => formatFacts(evidence));
   return findings.flatMap((finding) => {
     const group = (canJoin(finding) ? alike.get(formatFacts(finding.evidence)) : undefined) ?? [finding];

@@ -1,6 +1,6 @@
 import { cellWidth, wrap } from '../../base/text/cells.js';
+import type { RuleId } from './finding.js';
 import { type Finding, isRemark, type RuleSubject } from './finding.js';
-import type { RuleId } from './rule-id.js';
 
 /** The subjects in order. In each subject, the checks of these rules come first, because they say the most. */
 const firstRules: Readonly<Record<RuleSubject, readonly RuleId[]>> = {

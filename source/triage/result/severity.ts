@@ -1,5 +1,3 @@
-import type { RuleId } from './rule-id.js';
-
 /** `unknown` means that the rule could not be judged, and `evidence` says why. It never counts as ok. */
 export type Severity = 'critical' | 'warning' | 'unknown' | 'ok';
 
@@ -12,7 +10,7 @@ export const worseSeverity = (one: Severity, other: Severity): Severity =>
   severityOrder.indexOf(one) <= severityOrder.indexOf(other) ? one : other;
 
 interface Rated {
-  readonly rule: RuleId;
+  readonly rule: string;
   readonly code?: string;
   readonly severity: Severity;
   readonly ignored?: boolean | undefined;
@@ -30,7 +28,7 @@ export function sortWorstFirst<T extends Rated>(findings: readonly T[]): readonl
 export const essentialRules = {
   etcd: ['quorum', 'leader', 'alarms'],
   kubernetes: ['api-server', 'controller-starting'],
-} as const satisfies Record<string, readonly (RuleId | 'controller-starting')[]>;
+} as const;
 
 export const isEssential = ({ rule, code = '' }: Rated, essential: readonly string[]): boolean =>
   essential.includes(rule) || essential.includes(code);

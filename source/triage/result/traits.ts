@@ -69,6 +69,10 @@ export type Trait =
   | 'blames-no-certificate'
   /** The problem is not just a slow start after a manifest has changed, so waiting does not help. */
   | 'outlasts-start'
+  /** Its steps change this host's files, settings or network, so that a failing member may then start. */
+  | 'may-let-start'
+  /** Even as a warning, it makes the restart of a member risky. */
+  | 'endangers-restart'
   /** Some requests fail, but no program stops. */
   | 'stops-no-program'
   /**
@@ -76,9 +80,6 @@ export type Trait =
    * exists, or the finding already names the change.
    */
   | 'blames-no-file';
-
-/** By code. The traits of `all` belong to each code of the rule. */
-export type TraitTable<Code extends string> = { readonly [Key in Code | 'all']?: readonly Trait[] };
 
 interface WithTraits {
   readonly traits?: readonly Trait[] | undefined;

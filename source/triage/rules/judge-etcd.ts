@@ -11,113 +11,41 @@ import { type Finding, isAbout } from '../result/finding.js';
 import { rankLink } from '../result/links.js';
 import { sortWorstFirst } from '../result/severity.js';
 import { placeAdvice } from './advice.js';
-import { backupsRule } from './backups/backups.js';
-import { backupStoreRule } from './backups/stores/judge-stores.js';
-import { certificatesRule } from './cluster/certificates.js';
-import { differencesRule } from './cluster/differences.js';
-import { leaderStabilityRule } from './cluster/leader.js';
-import { endpointsRule, memberErrorsRule } from './cluster/members.js';
-import { metricsRule } from './cluster/metrics.js';
-import { proposalsRule } from './cluster/proposals.js';
-import { memberCountRule } from './cluster/quorum.js';
-import { fragmentationRule, quotaRule } from './cluster/storage.js';
-import { versionsRule } from './cluster/versions.js';
-import { certificateFilesRule } from './configuration/certificate-files.js';
 import { isOfPendingEndpoint } from './configuration/changed-files.js';
 import { sameClusterRule } from './data-directories/same-cluster.js';
-import { diskSpaceRule } from './disk/disk-space.js';
-import { diskSpeedRule } from './disk/disk-speed.js';
 import { putMountFirst } from './disk/mount-fault.js';
+import { etcdRules } from './etcd-rules.js';
 import { adviseClockFirst } from './host/clock.js';
 import { chooseLink, joinLocalFindings, listLinkViews } from './host/local-members.js';
-import { findFaults, judgeLink } from './link.js';
+import { judgeLink } from './link.js';
 import { consensusLink } from './links/consensus.js';
 import { hostLink } from './links/host.js';
 import { memberLink } from './links/member.js';
 import { membershipLink } from './links/membership.js';
 import { peersLink } from './links/peers.js';
-import { clientLoadRule } from './load/client-load.js';
 import { explainSymptoms } from './load/explain-symptoms.js';
-import { hostResourcesRule } from './load/host-resources.js';
-import { leaksRule } from './load/leaks.js';
-import { memoryRule, openFilesRule } from './load/process-limits.js';
-import { responseTimesRule } from './load/slow-members.js';
-import { stallsRule } from './load/stalls.js';
-import { slowRequestsRule } from './logs/slow-requests.js';
 import { downgradeJoinWarning } from './membership/joining.js';
-import { learnerRule } from './membership/learner.js';
 import { leftOverMembersRule } from './membership/left-over-members.js';
-import { packetLossRule } from './peers/packet-loss.js';
 import { explainByPaths } from './peers/path-consequences.js';
-import { peerSpeedRule } from './peers/peer-speed.js';
-import { refusalsRule } from './refusals/refusals.js';
-import { type CodeOf, runRule } from './rule.js';
-import { sqlStoreRules } from './sql-store/judge.js';
+import { type Rule, runRule } from './rule.js';
 import { adviseNewContainers } from './steps/container-settings.js';
 import { adviseForPods } from './steps/pods.js';
 import { addRestartNote } from './steps/restart-note.js';
 import { stopMemberFirst } from './steps/stop-first.js';
-import { hotKeysRule } from './writes/hot-keys.js';
 
 const links = [hostLink, memberLink, peersLink, membershipLink, consensusLink];
 
-/** The rules whose problems break no link, unless a verdict names a link. The most urgent rule comes first. */
-const risks = [
-  diskSpaceRule,
-  hostResourcesRule,
-  diskSpeedRule,
-  endpointsRule,
-  clientLoadRule,
-  stallsRule,
-  responseTimesRule,
-  slowRequestsRule,
-  openFilesRule,
-  quotaRule,
-  hotKeysRule,
-  certificatesRule,
-  certificateFilesRule,
-  leaderStabilityRule,
-  packetLossRule,
-  peerSpeedRule,
-  leaksRule,
-  proposalsRule,
-  refusalsRule,
-  memoryRule,
-  memberErrorsRule,
-  learnerRule,
-  versionsRule,
-  differencesRule,
-  backupsRule,
-  backupStoreRule,
-  fragmentationRule,
-  memberCountRule,
-  metricsRule,
-];
-
-export const etcdRules = [
-  ...links.flatMap(({ rules }) => [...rules]),
-  leftOverMembersRule,
-  ...risks,
-  ...sqlStoreRules,
-];
-
-declare module '../result/finding.js' {
-  interface CodeLists {
-    readonly etcd: CodeOf<typeof etcdRules>;
-  }
-}
-
-export type EtcdRule = (typeof etcdRules)[number]['id'];
+const rules: readonly Rule<ClusterEvidence>[] = etcdRules;
 
 /** Runs all rules on the evidence and returns their findings, worst first, and within one severity in the order of the chain. */
-export function judgeCluster(evidence: ClusterEvidence): readonly Finding<EtcdRule>[] {
+export function judgeCluster(evidence: ClusterEvidence): readonly Finding[] {
   if (evidence.replacedBy !== undefined) {
     // Advice about the earlier members could start a second cluster next to the new one.
     return runRule(sameClusterRule, evidence);
   }
   if (evidence.sqlStore !== undefined) {
     return sortWorstFirst(
-      sqlStoreRules.flatMap((rule) => runRule<ClusterEvidence, EtcdRule>(rule, evidence)),
+      rules.flatMap((rule) => (rule.scope === 'sql-store' ? runRule(rule, evidence) : [])),
     );
   }
   const views = listLocalViews(evidence);
@@ -131,15 +59,13 @@ export function judgeCluster(evidence: ClusterEvidence): readonly Finding<EtcdRu
 }
 
 /** Judges the cluster as it looks from one local member. */
-function judgeView(evidence: ClusterEvidence): readonly Finding<EtcdRule>[] {
+function judgeView(evidence: ClusterEvidence): readonly Finding[] {
   const hasResponse = findRespondingMembers(evidence).length > 0;
   const ofRaft = omitOtherSides(omitLeftOverMembers(evidence));
   const clock = findClockProblem(ofRaft);
-  const found = [
-    ...links.flatMap((link) => findFaults<ClusterEvidence, EtcdRule>(link, ofRaft)),
-    ...runRule(leftOverMembersRule, evidence, 'membership'),
-    ...risks.flatMap((rule) => runRule<ClusterEvidence, EtcdRule>(rule, ofRaft)),
-  ]
+  const found = rules
+    .filter(({ scope }) => scope !== 'sql-store')
+    .flatMap((rule) => runRule(rule, rule === leftOverMembersRule ? evidence : ofRaft))
     .filter((finding) => !isOfPendingEndpoint(finding, evidence))
     .map((finding) => adviseClockFirst(downgradeJoinWarning(evidence, finding), clock));
   const findings = explainByPaths(found, ofRaft).toSorted(
@@ -160,7 +86,7 @@ function judgeView(evidence: ClusterEvidence): readonly Finding<EtcdRule>[] {
 }
 
 /** While this host's member serves and has a leader, no fault of this host explains a problem of other members. */
-function addSuspects(finding: Finding<EtcdRule>, evidence: ClusterEvidence): Finding<EtcdRule> {
+function addSuspects(finding: Finding, evidence: ClusterEvidence): Finding {
   const own = findServingOnHost(evidence);
   const isServing = own !== undefined && findValue(own.status)?.leader !== undefined;
   return finding.link === 'consensus' && isServing && !isAbout(finding, memberLabel(own))
@@ -188,7 +114,7 @@ function rankFinding(finding: Finding, all: readonly Finding[]): number {
 export const buildEtcdChain = (evidence: ClusterEvidence, findings: readonly Finding[]): Chain =>
   (evidence.sqlStore ?? evidence.replacedBy) === undefined
     ? links.map((link) =>
-        chooseLink(listLinkViews(evidence, link.id).map((view) => judgeLink(link, view, findings))),
+        chooseLink(listLinkViews(evidence, link.id).map((view) => judgeLink(link, rules, view, findings))),
       )
     : [];
 
@@ -196,11 +122,9 @@ export const buildEtcdChain = (evidence: ClusterEvidence, findings: readonly Fin
  * If no member responds, one finding gives the reason. The checks that could not run get a short text instead of
  * repeating it.
  */
-const shortenUnknown = (finding: Finding<EtcdRule>): Finding<EtcdRule> =>
+const shortenUnknown = (finding: Finding): Finding =>
   finding.severity === 'unknown' &&
   finding.next === '' &&
-  finding.rule !== 'start-failure' &&
-  finding.rule !== 'peer-paths' &&
-  finding.rule !== 'backup-store'
+  !rules.some(({ id, needsNoStatus }) => id === finding.rule && needsNoStatus)
     ? { ...finding, evidence: 'no member returned its status' }
     : finding;

@@ -2,15 +2,12 @@ import { formatFacts } from '../evidence/facts.js';
 import type { Link, Proof } from '../result/chain.js';
 import type { Finding } from '../result/finding.js';
 import { type LinkId, linkLabels } from '../result/links.js';
-import type { RuleId } from '../result/rule-id.js';
 import { isEssential } from '../result/severity.js';
-import { type Rule, runRule } from './rule.js';
+import type { Rule } from './rule.js';
 
-export interface LinkJudge<Evidence, Id extends RuleId = RuleId> {
+export interface LinkJudge<Evidence> {
   readonly id: LinkId;
-  /** A problem that these rules find breaks the link, unless its verdict names another. The most urgent rule comes first. */
-  readonly rules: readonly Rule<Evidence, Id>[];
-  /** Rule ids and finding codes. If one of their findings is `unknown`, the link is unchecked. */
+  /** Codes, and rules of another link. If one of their findings is `unknown`, the link is unchecked. */
   readonly needs?: readonly string[];
   /** Returns a label to show instead of the default label, for example the name of this host's member. */
   findLabel?(evidence: Evidence): string | undefined;
@@ -22,14 +19,10 @@ export const proven = (detail: string): Proof => ({ state: 'proven', detail });
 export const unchecked = (detail: string): Proof => ({ state: 'unchecked', detail });
 export const nothingToCheck = (detail: string): Proof => ({ ...unchecked(detail), scope: 'nothing' });
 
-export const findFaults = <Evidence, Id extends RuleId>(
-  { id, rules }: Pick<LinkJudge<Evidence, Id>, 'id' | 'rules'>,
-  evidence: Evidence,
-): readonly Finding<Id>[] => rules.flatMap((rule) => runRule(rule, evidence, id));
-
 /** @param findings worst first */
 export function judgeLink<Evidence>(
   { id, needs = [], prove, findLabel }: LinkJudge<Evidence>,
+  rules: readonly Rule<never>[],
   evidence: Evidence,
   findings: readonly Finding[],
 ): Link {
@@ -38,7 +31,8 @@ export function judgeLink<Evidence>(
   if (fault !== undefined) {
     return { id, label, state: 'broken', detail: fault.title, finding: fault };
   }
-  const unknown = findings.find((finding) => finding.severity === 'unknown' && isEssential(finding, needs));
+  const needed = [...needs, ...rules.flatMap((rule) => (rule.link === id && rule.provesLink ? rule.id : []))];
+  const unknown = findings.find((finding) => finding.severity === 'unknown' && isEssential(finding, needed));
   return unknown === undefined
     ? { id, label, ...prove(evidence) }
     : { id, label, ...unchecked(formatFacts(unknown.evidence) || unknown.title), finding: unknown };

@@ -4,11 +4,17 @@ import { formatList } from '../../base/text/format-list.js';
 import { formatAge } from '../../base/text/quantities.js';
 import type { Text } from '../../messages/message.js';
 import type { Facts } from '../evidence/facts.js';
-import { type Finding, type FindingCode, type RuleSubject, wholeCluster } from '../result/finding.js';
+import {
+  type Finding,
+  type FindingCode,
+  type RuleId,
+  type RuleScope,
+  type RuleSubject,
+  wholeCluster,
+} from '../result/finding.js';
 import type { LinkId } from '../result/links.js';
-import type { RuleId } from '../result/rule-id.js';
-import { isProblem } from '../result/severity.js';
-import type { TraitTable } from '../result/traits.js';
+import { isProblem, type Severity } from '../result/severity.js';
+import type { Trait } from '../result/traits.js';
 
 /**
  * A finding as a rule returns it, before `toFinding` adds the rule's id, link and traits. A warning or a critical
@@ -16,7 +22,7 @@ import type { TraitTable } from '../result/traits.js';
  */
 export type Verdict<Code extends string = string> = Omit<
   Finding,
-  'rule' | 'code' | 'group' | 'link' | 'subject'
+  'rule' | 'code' | 'group' | 'scope' | 'link' | 'subject'
 > & {
   /** Without it, the verdict is about the whole cluster. */
   readonly subject?: string;
@@ -29,62 +35,96 @@ interface NonProblem<Code> {
   readonly code?: Code;
 }
 
-export type CodeOf<Rules extends readonly { readonly id: string; readonly codes: readonly string[] }[]> =
-  Rules[number]['codes'][number] | `${Rules[number]['id']}-${'ok' | 'unknown'}`;
-
 /** The fields that name the members a finding is about. */
 export function buildSubject(names: readonly string[]): Pick<Finding, 'subject' | 'members'> {
   return { subject: formatList(names), members: names };
 }
 
-export interface Rule<Evidence, Id extends RuleId = RuleId, Code extends string = FindingCode> {
+/** One kind of finding. `npm run docs` makes its row in docs/reference/findings.md, so the texts are Markdown. */
+interface CodeDeclaration {
+  readonly severities: readonly (Exclude<Severity, 'ok'> | 'remark')[];
+  readonly when: string;
+  /** The value at which the finding begins. */
+  readonly threshold?: string;
+  readonly traits?: readonly Trait[];
+}
+
+export type Codes<Code extends string = string> = Readonly<Record<Code, CodeDeclaration>>;
+
+/** The tables of docs/reference/findings.md. */
+export type Section =
+  | ('host' | 'peers' | 'consensus' | 'speed' | 'space' | 'backups' | 'kine')
+  | ('master' | 'api-server' | 'objects' | 'workloads' | 'upgrade');
+
+/** All that other code knows about a rule. One list for each loaded part has the rules, the most urgent rule first. */
+export interface Rule<Evidence, Id extends string = RuleId, Code extends string = string> {
+  /** Scripts and `--ignore` name a rule by its id, so an id never changes. */
   readonly id: Id;
-  /** Undefined for a rule whose passed checks are not listed, such as a rule of `check upgrade`. */
-  readonly subject: RuleSubject | undefined;
-  readonly codes: readonly Code[];
-  readonly traits: TraitTable<string>;
+  /** The link that its problems break, unless a verdict names another link. Without it, they are risks. */
+  readonly link?: LinkId;
+  /** Set if that link stays unchecked while the rule cannot be judged. */
+  readonly provesLink?: true;
+  /**
+   * Without it, the rule judges the cluster.
+   * - `local-member`: it judges one installation on this host, whatever the subject of a finding is.
+   * - `host`: a rule of Kubernetes that can judge this host without any object from etcd.
+   * - `sql-store`: it replaces the other rules for a store without Raft.
+   */
+  readonly scope?: RuleScope;
+  /** Set if its evidence needs no response of a member, so that it has its own reason why it cannot be judged. */
+  readonly needsNoStatus?: true;
+  /** Missing if its passed checks are not listed, as for a rule of `check upgrade`. */
+  readonly subject?: RuleSubject;
+  readonly section?: Section;
+  /** The traits of all its codes. */
+  readonly traits?: readonly Trait[];
+  readonly codes: Codes<Code>;
   /**
    * Judges all of the evidence. Returns `unknown` when it cannot judge, and nothing only when the rule does not apply
    * or another rule reports the same problem.
    */
-  readonly judge: (evidence: Evidence) => readonly Verdict<Code>[];
+  readonly judge: (evidence: Evidence) => readonly Verdict<NoInfer<Code>>[];
 }
 
 /** The compiler refuses a `judge` that can return a code which is not in `codes`. */
-export const defineRule = <Evidence, Id extends RuleId, Code extends string = never>(
-  id: Id,
-  subject: RuleSubject | undefined,
-  codes: readonly Code[],
-  judge: (evidence: Evidence) => readonly Verdict<NoInfer<Code>>[],
-  traits: TraitTable<NoInfer<Code>> = {},
-): Rule<Evidence, Id, Code> => ({ id, subject, codes, judge, traits });
+export const defineRule = <Evidence, Id extends string, Code extends string = never>(
+  rule: Rule<Evidence, Id, Code>,
+): Rule<Evidence, Id, Code> => rule;
 
-/** @param ruleLink the link that the rule belongs to */
-export function toFinding<Id extends RuleId>(
-  { id, subject: group, traits = {} }: { readonly id: Id } & Partial<Pick<Rule<never>, 'subject' | 'traits'>>,
-  { code, link: ownLink, ...verdict }: Verdict<FindingCode>,
-  ruleLink?: LinkId,
-): Finding<Id> {
+export const listCodes = ({ id, codes }: Rule<never>): readonly string[] => [
+  ...Object.keys(codes),
+  `${id}-ok`,
+  `${id}-unknown`,
+];
+
+/** @param ruleLink replaces the link of the rule */
+export function toFinding(
+  rule: Pick<Rule<never>, 'id'> & Partial<Rule<never>>,
+  { code, link: ownLink, ...verdict }: Verdict,
+  ruleLink = rule.link,
+): Finding {
   const link = ownLink ?? ruleLink ?? 'none';
   const { severity, subject = wholeCluster } = verdict;
+  const declared = code === undefined ? [] : [rule.traits, rule.codes?.[code]?.traits];
   return {
-    rule: id,
-    code: code ?? (`${id}-${verdict.severity}` as FindingCode),
-    group,
+    rule: rule.id,
+    code: (code ?? `${rule.id}-${severity}`) as FindingCode,
+    group: rule.subject,
+    scope: rule.scope,
     // The JSON has the subject before the title.
     ...(verdict.subject === undefined && { severity, subject }),
     ...verdict,
     subject,
-    traits: [code && traits['all'], code && traits[code], verdict.traits].flatMap((each) => each ?? []),
-    ...(link !== 'none' && isProblem(verdict.severity) && { link }),
+    traits: [...declared, verdict.traits].flatMap((each) => each ?? []),
+    ...(link !== 'none' && isProblem(severity) && { link }),
   };
 }
 
-export const runRule = <Evidence, Id extends RuleId>(
-  rule: Rule<Evidence, Id>,
+export const runRule = <Evidence>(
+  rule: Rule<Evidence>,
   evidence: Evidence,
   link?: LinkId,
-): readonly Finding<Id>[] => rule.judge(evidence).map((verdict) => toFinding(rule, verdict, link));
+): readonly Finding[] => rule.judge(evidence).map((verdict) => toFinding(rule, verdict, link));
 
 /** An ok or unknown verdict without a code, which every rule may return. */
 type PlainVerdict = Omit<Verdict, 'code' | 'severity'> & NonProblem<never>;

@@ -14,8 +14,8 @@ import { commandText } from '../../../source/messages/command-text.js';
 import { collectKubernetesEvidence } from '../../../source/triage/collect/kubernetes/collect.js';
 import { createStorageProbe } from '../../../source/triage/collect/kubernetes/probe-storage.js';
 import { formatFacts } from '../../../source/triage/evidence/facts.js';
+import type { Finding } from '../../../source/triage/result/finding.js';
 import { nextText } from '../../../source/triage/result/finding.js';
-import type { KubernetesFinding } from '../../../source/triage/rules/kubernetes/judge.js';
 import { judgeKubernetes } from '../../../source/triage/rules/kubernetes/judge.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { batchPortsOf } from '../../support/etcd/fake-range.js';
@@ -164,7 +164,7 @@ test('each fault of a control plane is found, also when no API server runs any m
   t.after(stopScheduler);
   const client = createEtcdClient(localConnection(endpoint), systemEnvironment);
   t.after(() => client.close());
-  const look = async (laterMs = 0): Promise<readonly KubernetesFinding[]> =>
+  const look = async (laterMs = 0): Promise<readonly Finding[]> =>
     judgeKubernetes(
       await collectKubernetesEvidence({
         source: new EtcdObjects(client, '/registry/'),
@@ -211,7 +211,7 @@ test('each fault of a control plane is found, also when no API server runs any m
   });
 
   /** The finding with this code, and with these names or figures in its title. */
-  const find = (findings: readonly KubernetesFinding[], code: string, title = /./u) => {
+  const find = (findings: readonly Finding[], code: string, title = /./u) => {
     const found = findings.find((finding) => finding.code === code && title.test(finding.title));
     assert.ok(
       found,

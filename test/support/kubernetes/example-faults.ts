@@ -1,5 +1,5 @@
 import type { KeyFault, KubeconfigEvidence } from '../../../source/triage/evidence/kubernetes/evidence.js';
-import type { KubernetesRule } from '../../../source/triage/rules/kubernetes/judge.js';
+import type { kubernetesRules } from '../../../source/triage/rules/kubernetes/kubernetes-rules.js';
 import { clusterOf, memberId, memberOf, silentMember, withStatus } from '../triage/cluster-evidence.js';
 import { aloneAndDown } from '../triage/start-causes.js';
 import { backupCronJob, backupRun } from './backup-cronjobs.js';
@@ -283,7 +283,9 @@ const emptyKey: KeyFault = {
 };
 
 /** Clusters with faults, by the rule that finds them. */
-export const exampleFaults: Readonly<Record<KubernetesRule, readonly FakeKubernetes[]>> = {
+export const exampleFaults: Readonly<
+  Record<(typeof kubernetesRules)[number]['id'], readonly FakeKubernetes[]>
+> = {
   etcd: [
     kubernetesWith([], { files: masterFiles, etcd: fullEtcd }),
     kubernetesWith([], {

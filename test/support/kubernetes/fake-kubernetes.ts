@@ -15,7 +15,7 @@ import type {
   KubernetesEvidence,
   Readiness,
 } from '../../../source/triage/evidence/kubernetes/evidence.js';
-import type { KubernetesFinding } from '../../../source/triage/rules/kubernetes/judge.js';
+import type { Finding } from '../../../source/triage/result/finding.js';
 import { judgeKubernetes } from '../../../source/triage/rules/kubernetes/judge.js';
 import { batchPortsOf } from '../etcd/fake-range.js';
 import { demoCluster } from '../inspector/demo-cluster.js';
@@ -196,7 +196,5 @@ export async function lookAtFake(
 
 export const refusal = new EtcdError('permission-denied', 'User ann may not read this.', 'permission denied');
 
-export const judgeFake = async (
-  kubernetes: FakeKubernetes,
-  nowMs: number,
-): Promise<readonly KubernetesFinding[]> => judgeKubernetes(await lookAtFake(kubernetes, nowMs));
+export const judgeFake = async (kubernetes: FakeKubernetes, nowMs: number): Promise<readonly Finding[]> =>
+  judgeKubernetes(await lookAtFake(kubernetes, nowMs));

@@ -13,7 +13,7 @@ import type {
   Readiness,
 } from '../../../source/triage/evidence/kubernetes/evidence.js';
 import type { StartCause } from '../../../source/triage/evidence/start/cause.js';
-import type { CauseId } from '../../../source/triage/evidence/start/cause-ids.js';
+import type { CauseId } from '../../../source/triage/evidence/start/causes/catalogue.js';
 import type { Finding, FindingCode } from '../../../source/triage/result/finding.js';
 import { hostWith } from '../kubernetes/fake-kubernetes.js';
 import {

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hostCommand, onExamined } from '../../../source/messages/typed-command.js';
 import { quoteOwnLog } from '../../../source/triage/evidence/facts.js';
-import type { Finding, FindingCode } from '../../../source/triage/result/finding.js';
-import type { RuleId } from '../../../source/triage/result/rule-id.js';
+import type { Finding, FindingCode, RuleId } from '../../../source/triage/result/finding.js';
 import { joinJudgements } from '../../../source/triage/rules/join-judgements.js';
 import { countRows, printLines } from '../../support/triage/diagnosis.js';
 

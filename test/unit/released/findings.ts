@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { etcdRules } from '../../../source/triage/rules/judge-etcd.js';
-import { kubernetesRules } from '../../../source/triage/rules/kubernetes/judge.js';
+import { etcdRules } from '../../../source/triage/rules/etcd-rules.js';
+import { kubernetesRules } from '../../../source/triage/rules/kubernetes/kubernetes-rules.js';
+import { listCodes } from '../../../source/triage/rules/rule.js';
 import { upgradeRules } from '../../../source/triage/rules/upgrade/judge.js';
 import type { Check } from './release.js';
 
@@ -10,7 +11,7 @@ const rules = [...etcdRules, ...kubernetesRules, ...upgradeRules];
 const heading = 'kine';
 
 export const checkFindingCodes: Check = (release, file) => {
-  const known = new Set<string>(rules.flatMap(({ id, codes }) => [...codes, `${id}-ok`, `${id}-unknown`]));
+  const known = new Set<string>(rules.flatMap(listCodes));
   const released = release.read(file).trim().split('\n');
   assert.deepEqual(
     released.filter((code) => !known.has(code) && code !== heading),

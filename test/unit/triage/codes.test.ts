@@ -4,8 +4,10 @@ import { test } from 'node:test';
 import { ignoreWarnings } from '../../../source/triage/result/finding.js';
 import { triageExitCode } from '../../../source/triage/result/outcome.js';
 import { summarizeEtcd } from '../../../source/triage/result/subject-verdict.js';
-import { etcdRules, judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
-import { kubernetesRules } from '../../../source/triage/rules/kubernetes/judge.js';
+import { etcdRules } from '../../../source/triage/rules/etcd-rules.js';
+import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
+import { kubernetesRules } from '../../../source/triage/rules/kubernetes/kubernetes-rules.js';
+import { listCodes } from '../../../source/triage/rules/rule.js';
 import { upgradeRules } from '../../../source/triage/rules/upgrade/judge.js';
 import { exampleFaults } from '../../support/kubernetes/example-faults.js';
 import { judgeFake } from '../../support/kubernetes/fake-kubernetes.js';
@@ -14,7 +16,6 @@ import { clusterOf, membersOf, withStatus } from '../../support/triage/cluster-e
 import { exampleClusters } from '../../support/triage/example-clusters.js';
 
 const rules = [...etcdRules, ...kubernetesRules, ...upgradeRules];
-const listCodes = ({ id, codes }: (typeof rules)[number]) => [...codes, `${id}-ok`, `${id}-unknown`];
 
 test('codes and rule ids are kebab-case, and unique among all kinds of triage', () => {
   for (const names of [rules.flatMap(listCodes), rules.map(({ id }) => id)]) {
@@ -48,10 +49,10 @@ test('each code has exactly one row in the manual, and each row has a code and i
       .toSorted(),
     rules
       .filter((rule) => !hasOwnPage(rule))
-      .flatMap(({ id, codes }) => codes.map((code) => `${code} of ${id}`))
+      .flatMap(({ id, codes }) => Object.keys(codes).map((code) => `${code} of ${id}`))
       .toSorted(),
   );
-  const causes = rules.filter(hasOwnPage).flatMap(({ codes }): readonly string[] => codes);
+  const causes = rules.filter(hasOwnPage).flatMap(({ codes }) => Object.keys(codes));
   for (const page of ['reference/start-failures.md', 'zh-CN/start-failures.md']) {
     const listed = readRows(page).map(([code]) => code);
     assert.deepEqual(listed.toSorted(), causes.toSorted(), page);

@@ -21,7 +21,7 @@ import {
 } from '../../../triage/evidence/host/own-member.js';
 import { nameOwn } from '../../../triage/evidence/host/shared-host.js';
 import type { StartCause } from '../../../triage/evidence/start/cause.js';
-import type { CauseId } from '../../../triage/evidence/start/cause-ids.js';
+import type { CauseId } from '../../../triage/evidence/start/causes/catalogue.js';
 import type { Finding } from '../../../triage/result/finding.js';
 import { findMountFault } from '../../../triage/single-rules.js';
 import { listOtherViews, nameOwnMember, selectOwnMember } from '../local-members.js';

@@ -31,7 +31,7 @@ import {
 import { listBrokenVoterPaths } from '../../../triage/evidence/peers/broken-paths.js';
 import { listPeerLists } from '../../../triage/evidence/peers/responses.js';
 import { isFrozenOrBlocked, type StartCause } from '../../../triage/evidence/start/cause.js';
-import type { CauseId } from '../../../triage/evidence/start/cause-ids.js';
+import type { CauseId } from '../../../triage/evidence/start/causes/catalogue.js';
 import { canJoinByStart } from '../../../triage/evidence/start/start-doubt.js';
 import type { Finding } from '../../../triage/result/finding.js';
 import { explainOtherHistory } from '../../plans/effects/host/other-history.js';

@@ -8,9 +8,9 @@ import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.
 import { measureMargin } from '../../../triage/evidence/cluster/margin.js';
 import { isMeasurable } from '../../../triage/evidence/cluster/measured-members.js';
 import { describeResponding, isInconclusive } from '../../../triage/evidence/cluster/responding-members.js';
+import type { RuleId } from '../../../triage/result/finding.js';
 import { type Finding, findSign } from '../../../triage/result/finding.js';
 import { chooseEvents } from '../../../triage/result/recent/choose-events.js';
-import type { RuleId } from '../../../triage/result/rule-id.js';
 import { eventRow, isOfMembers } from '../../components/event-row.js';
 import type { PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';

@@ -13,8 +13,7 @@ import {
   type HostObservations,
   type ObjectReader,
 } from '../../../triage/read-kubernetes.js';
-import type { Finding } from '../../../triage/result/finding.js';
-import type { RuleId } from '../../../triage/result/rule-id.js';
+import type { Finding, RuleId } from '../../../triage/result/finding.js';
 import { getBackgroundReads } from '../../effects/background-reads.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';

@@ -15,7 +15,7 @@ import { resolveLinks } from '../../../host/resolve-links.js';
 import { findUnitSetting } from '../../../host/systemd/find-setting.js';
 import { citeLine, listFacts } from '../../evidence/facts.js';
 import { findCause, type StartCause } from '../../evidence/start/cause.js';
-import { kernelMessages } from '../../evidence/start/messages/host.js';
+import { kernelMessages } from '../../evidence/start/causes/host.js';
 
 const slackMs = 2_000;
 

@@ -14,7 +14,7 @@ import { flagsFile } from '../../../host/kubelet/kubeadm-paths.js';
 import { findKubeletKubeconfig, parseBoolean, readKubeletSettings } from '../../../host/kubelet/settings.js';
 import { readContainerdFiles } from '../../../host/runtime-files.js';
 import { buildCause, type StartCause } from '../../evidence/start/cause.js';
-import { kubeletMessages } from '../../evidence/start/messages/host.js';
+import { kubeletMessages } from '../../evidence/start/causes/host.js';
 
 /** The path of the socket at which the kubelet expects the container runtime. */
 export async function findRuntimeSocket(host: HostFiles): Promise<string | undefined> {

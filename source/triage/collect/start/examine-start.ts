@@ -13,7 +13,7 @@ import {
   needsReplacementData,
   type StartCause,
 } from '../../evidence/start/cause.js';
-import type { CauseId } from '../../evidence/start/cause-ids.js';
+import type { CauseId } from '../../evidence/start/causes/catalogue.js';
 import { createUnknownCause } from '../../evidence/start/last-lines.js';
 import { checkWitnesses, type Dismissal, describeDismissal } from '../../evidence/start/witness.js';
 import { examineConfiguration } from '../configuration/examine-configuration.js';

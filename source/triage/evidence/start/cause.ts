@@ -1,77 +1,19 @@
 import type { ManifestProof } from '../../../host/last-run/last-run.js';
 import type { Entry } from '../../../host/logs/entry.js';
 import { quoteLine } from '../../../host/logs/quote.js';
-import { validityTraits } from '../configuration/validity.js';
 import { citeLine, type Facts } from '../facts.js';
 import type { PeerTable } from '../peers/evidence.js';
 import type { Title } from '../title.js';
-import type { CauseId } from './cause-ids.js';
+import { type CauseId, type CauseTrait, knownCauses } from './causes/catalogue.js';
+import { type Catalogue, type KnownCause, type KnownMessage, matchesMessage } from './causes/known-cause.js';
 import type { CauseDetails } from './details.js';
-import { type Catalogue, type KnownMessage, matchesMessage } from './messages/message.js';
 import type { Dismissal, RequiredFact, Witness } from './witness.js';
 
-export const causeTraits = {
-  'certificate-expired': validityTraits.expired,
-  'certificate-file': ['about-certificate', 'about-credentials'],
-  'certificate-authority': ['about-certificate', 'about-credentials'],
-  'certificate-names': ['about-certificate', 'about-credentials'],
-  'certificate-usage': ['about-certificate', 'about-credentials'],
-  'key-mismatch': ['about-certificate', 'about-credentials'],
-  'certificate-rejected': ['about-certificate', 'about-credentials', 'about-tls'],
-  'kubelet-certificate': [
-    'about-kubelet',
-    'about-certificate',
-    'about-dates',
-    'about-credentials',
-    'blames-no-file',
-  ],
-  'kubelet-kubeconfig': ['about-kubelet', 'about-credentials'],
-  'kubelet-swap': ['about-kubelet', 'blames-no-file'],
-  'kubelet-down': ['about-kubelet'],
-  'kubelet-flag': ['about-kubelet'],
-  'kubelet-config': ['about-kubelet'],
-  'kubelet-checkpoint': ['about-kubelet'],
-  'kubelet-cgroups': ['about-kubelet'],
-  'kubelet-cgroup-v1': ['about-kubelet'],
-  'runtime-down': ['about-runtime'],
-  'runtime-without-cri': ['about-runtime'],
-  'ignored-directory': ['about-other-data'],
-  'missing-volume': ['about-other-data'],
-  'unmounted-directory': ['about-other-data', 'blames-no-file'],
-  'duplicate-manifest': ['about-other-data', 'about-manifest-copy', 'blames-no-file'],
-  'disk-full': ['blames-no-file'],
-  'disk-error': ['blames-no-file'],
-  'disk-hung': ['blames-no-file'],
-  'process-frozen': ['blames-no-file'],
-  'cgroup-frozen': ['blames-no-file'],
-  'port-blocked': ['blames-no-file'],
-  // If the operator has changed the user of etcd, the remedy is to change the owner of the data, and not to revert that
-  // edit.
-  'wrong-owner': ['blames-no-file'],
-  'start-pending': ['follows-restart'],
-  'port-in-use': ['follows-restart'],
-  'data-locked': ['follows-restart'],
-  'database-locked': ['follows-restart'],
-  'peers-unreachable': ['follows-restart'],
-  'no-quorum': ['follows-restart'],
-  'unknown-flag': ['follows-new-version'],
-  'conflicting-flags': ['follows-new-version'],
-  'invalid-flag': ['follows-new-version'],
-  'image-missing': ['follows-new-version'],
-  'cannot-execute': ['follows-new-version'],
-  'version-mismatch': ['follows-new-version'],
-  'cluster-version': ['follows-new-version'],
-  'leftover-learners': ['follows-new-version'],
-  'unknown-failure': ['follows-new-version'],
-} as const satisfies Partial<Record<CauseId, readonly string[]>>;
-
-type CauseTrait = (typeof causeTraits)[keyof typeof causeTraits][number];
-
-const traitsByCode: Partial<Record<string, readonly CauseTrait[]>> = causeTraits;
+const causesByCode: Partial<Record<string, KnownCause>> = knownCauses;
 
 /** Takes any finding code, and is false for a code that is no start cause. */
 export const hasCauseTrait = (code: string | undefined, trait: CauseTrait): boolean =>
-  traitsByCode[code ?? '']?.includes(trait) === true;
+  causesByCode[code ?? '']?.traits?.includes(trait) === true;
 
 /** A reason why this host's member does not start, or does not serve. */
 export interface StartCause {

@@ -13,6 +13,7 @@ import { listBrokenPaths } from '../peers/broken-paths.js';
 import type { OwnCalls } from '../peers/evidence.js';
 import { findPeerRow, findPeerTable } from '../peers/responses.js';
 import type { StartCause } from './cause.js';
+import { fatalMessages } from './causes/etcd.js';
 import {
   type Addition,
   findAddition,
@@ -20,7 +21,6 @@ import {
   haveSameUrls,
   judgeMemberPast,
 } from './member-past.js';
-import { fatalMessages } from './messages/etcd.js';
 
 export const isSetToJoin = ({ settings }: HostEtcd): boolean =>
   settings?.get('initial-cluster-state') === 'existing';

@@ -8,7 +8,7 @@ import { isListedAsNew, quorumSize } from '../cluster/responding-members.js';
 import { hasNoWrites } from '../data-directories/own-data.js';
 import { findHostEtcd, findLocal, findMemberOnHost } from '../host/own-member.js';
 import { listPeerLists, type PeerList } from '../peers/responses.js';
-import type { CauseId } from './cause-ids.js';
+import type { CauseId } from './causes/catalogue.js';
 
 /**
  * - `lost`: the member or its cluster has run.

@@ -15,12 +15,37 @@ import {
 import { findNewestStored } from '../../evidence/backups/stores.js';
 import type { BackupDirectory, ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { formatFacts, listFacts } from '../../evidence/facts.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { judgeBackupUnits } from './runs.js';
 
-const codes = ['backup-dated-in-future', 'backup-job-failed', 'backup-too-old', 'no-good-backup'] as const;
-type Code = (typeof codes)[number];
-export const backupsRule = defineRule('backups', 'storage', codes, judgeBackups);
+const codes = {
+  'backup-dated-in-future': {
+    severities: ['warning'],
+    when: 'A backup is dated in the future.',
+  },
+  'backup-job-failed': {
+    severities: ['warning'],
+    when: "The last run of a systemd timer's service [has saved no backup](#backup-jobs).",
+  },
+  'backup-too-old': {
+    severities: ['warning'],
+    when: 'The newest backup in the directory is too old.',
+    threshold: 'Its job has missed three runs. See [when a backup is too old](#when-a-backup-is-too-old).',
+  },
+  'no-good-backup': {
+    severities: ['warning'],
+    when: 'The directory has no good backup.',
+    threshold: 'A job that runs less often than once a week need not have saved one yet.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+export const backupsRule = defineRule({
+  id: 'backups',
+  subject: 'storage',
+  section: 'backups',
+  codes,
+  judge: judgeBackups,
+});
 
 type Snapshot = NonNullable<ClusterEvidence['lastSnapshot']>;
 

@@ -20,7 +20,7 @@ import { buildTitle } from '../../evidence/title.js';
 import { describeFillingLeases } from '../../evidence/writes/lease-space.js';
 import { wholeCluster } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { buildSubject, type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import {
   adviseMissingVoters,
   freeSpaceCommands,
@@ -29,10 +29,35 @@ import {
 } from '../steps/advised-commands.js';
 import { adviseEqualQuota, describeSmallerQuota } from '../steps/raise-quota.js';
 
-const codes = ['nospace-alarm', 'stale-nospace-alarm', 'corrupt-alarm', 'other-alarm'] as const;
-type Code = (typeof codes)[number];
-export const alarmsRule = defineRule('alarms', 'storage', codes, judgeAlarms, {
-  all: ['independent', 'blames-no-file'],
+const codes = {
+  'nospace-alarm': {
+    severities: ['critical'],
+    when: 'The NOSPACE alarm is raised, and a member is still full.',
+  },
+  'stale-nospace-alarm': {
+    severities: ['critical'],
+    when: 'The NOSPACE alarm is still raised, although the members that raised it have space again, or were removed.',
+    threshold: 'These members use less than 80 % of their quota, and all other members use less than 95 %.',
+  },
+  'corrupt-alarm': {
+    severities: ['critical'],
+    when: 'The CORRUPT alarm is raised.',
+  },
+  'other-alarm': {
+    severities: ['critical'],
+    when: 'An unknown alarm is raised.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+export const alarmsRule = defineRule({
+  id: 'alarms',
+  link: 'consensus',
+  provesLink: true,
+  subject: 'storage',
+  section: 'consensus',
+  traits: ['independent', 'blames-no-file'],
+  codes,
+  judge: judgeAlarms,
 });
 
 /** Returns one finding for each kind of alarm, however many members have it. */

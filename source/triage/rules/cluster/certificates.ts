@@ -15,19 +15,42 @@ import {
   suggestKubeadmRenewal,
   suggestRenewal,
 } from '../configuration/certificate-dates.js';
-import { buildSubject, defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import {
+  buildSubject,
+  type Codes,
+  defineRule,
+  reportNeutral,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+} from '../rule.js';
 import { commandsOf } from '../steps/member-commands.js';
 
-const codes = [
-  'served-certificate-expiring',
-  'served-certificate-expired',
-  'served-certificate-not-yet-valid',
-] as const;
-type Code = (typeof codes)[number];
-export const certificatesRule = defineRule('certificates', 'TLS', codes, judgeCertificates, {
-  'served-certificate-expiring': validityTraits.expiring,
-  'served-certificate-expired': validityTraits.expired,
-  'served-certificate-not-yet-valid': validityTraits.early,
+const codes = {
+  'served-certificate-expiring': {
+    severities: ['warning', 'critical'],
+    when: 'The certificate on a client port expires soon.',
+    threshold: 'The limits of [`certificate-file-expiring`](#certificate-file-expiring) apply.',
+    traits: validityTraits.expiring,
+  },
+  'served-certificate-expired': {
+    severities: ['critical'],
+    when: 'The certificate on a client port has expired.',
+    traits: validityTraits.expired,
+  },
+  'served-certificate-not-yet-valid': {
+    severities: ['critical'],
+    when: 'The certificate on a client port is not valid yet.',
+    traits: validityTraits.early,
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+export const certificatesRule = defineRule({
+  id: 'certificates',
+  subject: 'TLS',
+  section: 'space',
+  codes,
+  judge: judgeCertificates,
 });
 
 /** Judges the certificates that members serve on their client ports, by this machine's clock. */

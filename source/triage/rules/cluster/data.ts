@@ -23,8 +23,19 @@ import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { describeLocalMembers, hasRivalData } from '../start/local-starts.js';
 import { suggestRecover } from '../steps/advised-commands.js';
 
-export const dataRule = defineRule('data', 'storage', ['data-differs'], judgeData, {
-  all: ['independent', 'blames-no-file'],
+export const dataRule = defineRule({
+  id: 'data',
+  link: 'consensus',
+  subject: 'storage',
+  section: 'consensus',
+  traits: ['independent', 'blames-no-file'],
+  codes: {
+    'data-differs': {
+      severities: ['critical'],
+      when: 'The members have different data. Either their revisions cannot result from the same Raft log, or `triage --data` finds different hashes. Without a quorum, triage also compares the databases of the members on this host.',
+    },
+  },
+  judge: judgeData,
 });
 
 /**

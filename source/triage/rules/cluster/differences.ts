@@ -9,13 +9,38 @@ import { type Difference, listDifferences, type SettingId } from '../../evidence
 import { findRespondingMembers, memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
 import { findSmallerQuota } from '../../evidence/cluster/storage.js';
 import { buildTitle } from '../../evidence/title.js';
-import { buildSubject, defineRule, type Verdict } from '../rule.js';
+import { buildSubject, type Codes, defineRule, type Verdict } from '../rule.js';
 import { adviseEqualQuota } from '../steps/raise-quota.js';
 import { isQuotaReported } from './storage.js';
 
-const codes = ['different-releases', 'different-quotas', 'different-schemes', 'different-issuers'] as const;
-type Code = (typeof codes)[number];
-export const differencesRule = defineRule('differences', 'members', codes, judgeDifferences);
+const codes = {
+  'different-releases': {
+    severities: ['remark'],
+    when: 'Members run different releases of one minor version.',
+  },
+  'different-quotas': {
+    severities: ['remark'],
+    when: 'Members have different quotas. If a quota is full or almost full, that finding names the difference instead.',
+    threshold:
+      'It advises raising a quota that is below 80 % of the largest quota, if the data fits the largest.',
+  },
+  'different-schemes': {
+    severities: ['remark'],
+    when: 'Some members have client or peer URLs with `http`, and others with `https`.',
+  },
+  'different-issuers': {
+    severities: ['remark'],
+    when: "The client or peer certificates of the members come from different CAs. Two CAs with the same name are told apart by their key identifiers. Only a member's host sees the peer certificates.",
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+export const differencesRule = defineRule({
+  id: 'differences',
+  subject: 'members',
+  section: 'space',
+  codes,
+  judge: judgeDifferences,
+});
 
 const settings: Readonly<Record<SettingId, { code: Code; port?: string; flag?: string }>> = {
   version: { code: 'different-releases' },

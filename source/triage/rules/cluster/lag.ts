@@ -12,7 +12,7 @@ import {
   memberLabel,
   type RespondingMember,
 } from '../../evidence/cluster/responding-members.js';
-import { defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
 /** Shows the I/O wait, in column wa. `iostat` is missing on many hosts. */
 export const diskCheck = hostCommand('vmstat', '1', '5');
@@ -26,8 +26,20 @@ const raftLagCritical = 5_000;
 const applyLagWarning = 500;
 const applyLagCritical = 5_000;
 
-export const raftLagRule = defineRule('raft-lag', 'Raft', ['member-behind'], judgeRaftLag, {
-  all: ['follows-restart', 'follows-stall'],
+export const raftLagRule = defineRule({
+  id: 'raft-lag',
+  link: 'consensus',
+  subject: 'Raft',
+  section: 'consensus',
+  traits: ['follows-restart', 'follows-stall', 'endangers-restart'],
+  codes: {
+    'member-behind': {
+      severities: ['warning', 'critical'],
+      when: 'A follower lags behind the leader.',
+      threshold: 'Warning: it is 1,000 entries behind.<br>Critical: it is more than 5,000 entries behind.',
+    },
+  },
+  judge: judgeRaftLag,
 });
 
 export function judgeRaftLag(evidence: ClusterEvidence): readonly Verdict<'member-behind'>[] {
@@ -94,9 +106,29 @@ function describeTrend(evidence: ClusterEvidence, status: MemberStatus, entries:
   return entries > entriesBefore ? ' and falling further behind' : ' and catching up';
 }
 
-const codes = ['applied-index-stale', 'entries-not-applied'] as const;
-type Code = (typeof codes)[number];
-export const applyLagRule = defineRule('apply-lag', 'Raft', codes, judgeApplyLag);
+const codes = {
+  'applied-index-stale': {
+    severities: ['warning'],
+    when: 'A member has all data, but it reports an outdated applied index.',
+    threshold: 'The index is more than 500 entries behind.',
+  },
+  'entries-not-applied': {
+    severities: ['warning', 'critical'],
+    when: 'A member has committed entries that it has not applied yet.',
+    threshold:
+      'Warning: more than 500 entries are waiting.<br>Critical: more than 5,000 entries are waiting.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+export const applyLagRule = defineRule({
+  id: 'apply-lag',
+  link: 'consensus',
+  subject: 'Raft',
+  section: 'consensus',
+  traits: ['endangers-restart'],
+  codes,
+  judge: judgeApplyLag,
+});
 
 export function judgeApplyLag(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const all = findRespondingMembers(evidence);

@@ -22,13 +22,31 @@ import {
 } from '../../evidence/cluster/responding-members.js';
 import { findLocal } from '../../evidence/host/own-member.js';
 import { buildTitle } from '../../evidence/title.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { commandsOf } from '../steps/member-commands.js';
 import { diskCheck } from './lag.js';
 
-const codes = ['no-leader', 'leader-disagreement'] as const;
-type Code = (typeof codes)[number];
-export const leaderRule = defineRule('leader', 'Raft', codes, judgeLeader, { all: ['follows-restart'] });
+const codes = {
+  'no-leader': {
+    severities: ['critical'],
+    when: 'No member sees a leader.',
+  },
+  'leader-disagreement': {
+    severities: ['warning'],
+    when: 'A member sees no leader, or another leader than the others.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+export const leaderRule = defineRule({
+  id: 'leader',
+  link: 'consensus',
+  provesLink: true,
+  subject: 'Raft',
+  section: 'consensus',
+  traits: ['follows-restart', 'endangers-restart'],
+  codes,
+  judge: judgeLeader,
+});
 
 function judgeLeader(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const all = findRespondingMembers(evidence);
@@ -177,13 +195,21 @@ function findDefragmentations({ history, members }: ClusterEvidence, id: bigint)
   ].map(({ atMs }) => atMs);
 }
 
-export const leaderStabilityRule = defineRule(
-  'leader-stability',
-  'Raft',
-  ['frequent-elections'],
-  judgeLeaderStability,
-  { all: ['follows-restart'] },
-);
+export const leaderStabilityRule = defineRule({
+  id: 'leader-stability',
+  subject: 'Raft',
+  section: 'consensus',
+  traits: ['follows-restart', 'endangers-restart'],
+  codes: {
+    'frequent-elections': {
+      severities: ['remark', 'warning', 'critical'],
+      when: 'The leader changes often. An election that etcdscope observes does not count if it has a known cause, such as a restart, the end of a lost quorum, or a defragmentation.',
+      threshold:
+        'Warning: there were 2 elections in the last 10 minutes.<br>Critical: there were 4.<br>[Other limits](#elections) apply to a short run, and to a single member.',
+    },
+  },
+  judge: judgeLeaderStability,
+});
 
 /**
  * Judges by the elections of the last ten minutes that have no known cause, but reports all. A single election may be a planned

@@ -13,8 +13,20 @@ import { describeRepeatedError, findMemberOnHost } from '../../evidence/host/own
 import { buildSubject, defineRule, reportOk, type Verdict } from '../rule.js';
 import { commandsOf } from '../steps/member-commands.js';
 
-export const memberReadsRule = defineRule('member-reads', 'Raft', ['member-cannot-read'], judgeMemberReads, {
-  all: ['follows-restart', 'follows-stall'],
+export const memberReadsRule = defineRule({
+  id: 'member-reads',
+  link: 'consensus',
+  subject: 'Raft',
+  section: 'consensus',
+  traits: ['follows-restart', 'follows-stall'],
+  codes: {
+    'member-cannot-read': {
+      severities: ['critical'],
+      when: 'A voting member responds, but it does not serve linearizable reads.',
+      threshold: 'Two reads have failed.',
+    },
+  },
+  judge: judgeMemberReads,
 });
 
 /** A member can name the leader and still fail every read, for example if its peers cannot connect to it. */

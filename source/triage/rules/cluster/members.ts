@@ -33,7 +33,7 @@ import { describeEnding } from '../../evidence/start/last-lines.js';
 import { buildTitle } from '../../evidence/title.js';
 import { joinSteps } from '../../result/finding.js';
 import { explainMissedListener } from '../host/missed-listener.js';
-import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { buildSubject, type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from '../start/down-member.js';
 import { describeLocalDown } from '../start/local-starts.js';
 import { reopenTunnel } from '../steps/advised-commands.js';
@@ -48,30 +48,50 @@ import {
   silentCodes,
 } from './silent-members.js';
 
-const responseCodes = [
+const responseCodes = {
   ...silentCodes,
-  'no-member-responds',
-  'no-tls-connection',
-  'members-unknown',
-  'member-without-data',
-  'data-of-other-cluster',
-  'data-of-removed-member',
-  'data-ahead-of-cluster',
-] as const;
-type ResponseVerdict = Verdict<(typeof responseCodes)[number]>;
-export const memberResponsesRule = defineRule(
-  'member-answers',
-  'members',
-  responseCodes,
-  judgeMemberResponses,
-  {
-    'member-down': ['follows-restart', 'follows-stall', 'about-absent-member'],
-    'member-unreachable': ['follows-restart', 'follows-stall'],
-    'no-member-responds': ['follows-restart', 'follows-stall'],
-    'members-unknown': ['follows-restart'],
-    'member-tls-failed': ['about-tls', 'about-credentials'],
+  'no-member-responds': {
+    severities: ['critical'],
+    when: "No member responds. If an endpoint is an address of this host at which its etcd does not listen, the finding names the addresses that etcd has. Unless this host's member has a fault, the exit code is 3.",
+    traits: ['follows-restart', 'follows-stall'],
   },
-);
+  'no-tls-connection': {
+    severities: ['critical'],
+    when: 'The TLS connection to every member fails.',
+  },
+  'members-unknown': {
+    severities: ['critical'],
+    when: "No member responds, and this host's files may not name all members. Left out at a failed start that may be the first.",
+    traits: ['follows-restart'],
+  },
+  'member-without-data': {
+    severities: ['warning'],
+    when: "This host's member is down, and its data directory is empty.",
+  },
+  'data-of-other-cluster': {
+    severities: ['warning'],
+    when: "This host's member is down, and has the data of another cluster.",
+  },
+  'data-of-removed-member': {
+    severities: ['warning'],
+    when: "This host's member is down, and has the data of a removed member.",
+  },
+  'data-ahead-of-cluster': {
+    severities: ['warning'],
+    when: "This host's member is down, and has later revisions than the cluster, or another history than the members on the same host.",
+    threshold: 'It is critical if members on the same host serve the other data.',
+  },
+} satisfies Codes;
+type ResponseVerdict = Verdict<keyof typeof responseCodes>;
+export const memberResponsesRule = defineRule({
+  id: 'member-answers',
+  link: 'consensus',
+  subject: 'members',
+  section: 'consensus',
+  traits: ['endangers-restart'],
+  codes: responseCodes,
+  judge: judgeMemberResponses,
+});
 
 function judgeMemberResponses(evidence: ClusterEvidence): readonly ResponseVerdict[] {
   const { members, probedAtMs } = evidence;
@@ -196,12 +216,19 @@ function reportNoTls(members: ClusterEvidence['members']): ResponseVerdict {
   };
 }
 
-export const memberErrorsRule = defineRule(
-  'member-errors',
-  'members',
-  ['member-reports-error'],
-  judgeMemberErrors,
-);
+export const memberErrorsRule = defineRule({
+  id: 'member-errors',
+  subject: 'members',
+  section: 'consensus',
+  traits: ['endangers-restart'],
+  codes: {
+    'member-reports-error': {
+      severities: ['warning'],
+      when: 'The status of a member has an error.',
+    },
+  },
+  judge: judgeMemberErrors,
+});
 
 function judgeMemberErrors(evidence: ClusterEvidence): readonly Verdict<'member-reports-error'>[] {
   const all = findRespondingMembers(evidence);
@@ -228,17 +255,34 @@ function judgeMemberErrors(evidence: ClusterEvidence): readonly Verdict<'member-
   });
 }
 
-const endpointCodes = [
+const endpointCodes = {
   ...clusterCodes,
-  'configured-endpoints-down',
-  'unlisted-member',
-  'dead-endpoint',
-  'loopback-client-url',
-] as const;
-type EndpointVerdict = Verdict<(typeof endpointCodes)[number]>;
-export const endpointsRule = defineRule('endpoints', 'members', endpointCodes, judgeEndpoints, {
-  'configured-endpoints-down': ['follows-restart'],
-  'dead-endpoint': ['follows-restart'],
+  'configured-endpoints-down': {
+    severities: ['warning'],
+    when: 'None of your endpoints responds, but members respond at other URLs.',
+    traits: ['follows-restart'],
+  },
+  'unlisted-member': {
+    severities: ['critical'],
+    when: 'An endpoint belongs to a member that is not in the member list.',
+  },
+  'dead-endpoint': {
+    severities: ['warning'],
+    when: 'An endpoint does not respond, and no member advertises it.',
+    traits: ['follows-restart'],
+  },
+  'loopback-client-url': {
+    severities: ['warning'],
+    when: 'A member advertises a loopback URL to clients on other hosts.',
+  },
+} satisfies Codes;
+type EndpointVerdict = Verdict<keyof typeof endpointCodes>;
+export const endpointsRule = defineRule({
+  id: 'endpoints',
+  subject: 'members',
+  section: 'peers',
+  codes: endpointCodes,
+  judge: judgeEndpoints,
 });
 
 export function judgeEndpoints(evidence: ClusterEvidence): readonly EndpointVerdict[] {

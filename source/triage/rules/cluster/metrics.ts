@@ -7,7 +7,12 @@ import { chainFacts } from '../../evidence/facts.js';
 import { findLocalOf } from '../../evidence/host/own-member.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
-export const metricsRule = defineRule('metrics', 'processes', [], judgeMetrics);
+export const metricsRule = defineRule({
+  id: 'metrics',
+  subject: 'processes',
+  codes: {},
+  judge: judgeMetrics,
+});
 
 /** Says once that metrics are missing. The rules that need them then say nothing about that member. */
 function judgeMetrics(evidence: ClusterEvidence): readonly Verdict<never>[] {

@@ -14,16 +14,28 @@ import {
 } from '../../evidence/cluster/responding-members.js';
 import { findHostEtcd, findMemberOnHost, hasSeveralLocal } from '../../evidence/host/own-member.js';
 import { type Advice, wholeCluster } from '../../result/finding.js';
-import type { Verdict } from '../rule.js';
+import type { Codes, Verdict } from '../rule.js';
 import { describeReplacement, replacementCommand, suggestRecover } from '../steps/advised-commands.js';
 
-export const clusterCodes = [
-  'member-runs-other-cluster',
-  'endpoint-of-other-cluster',
-  'no-majority-cluster',
-  'lone-member',
-] as const;
-type Code = (typeof clusterCodes)[number];
+export const clusterCodes = {
+  'member-runs-other-cluster': {
+    severities: ['critical'],
+    when: 'The URL of a listed member responds for another cluster.',
+  },
+  'endpoint-of-other-cluster': {
+    severities: ['critical'],
+    when: 'One of your endpoints belongs to another cluster.',
+  },
+  'no-majority-cluster': {
+    severities: ['critical'],
+    when: 'Several clusters respond, and none has a majority.',
+  },
+  'lone-member': {
+    severities: ['critical'],
+    when: 'Only one member responds, and it does not list your other endpoints.',
+  },
+} satisfies Codes;
+type Code = keyof typeof clusterCodes;
 
 /** Reports when more than one cluster responds. Empty when all is healthy. */
 export function judgeClusters(evidence: ClusterEvidence): readonly Verdict<Code>[] {

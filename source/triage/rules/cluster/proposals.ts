@@ -9,8 +9,19 @@ const failedPerSecondMax = 5;
 /** An election fails many writes at once, and is over within seconds. */
 const recentMinMs = 60_000;
 
-export const proposalsRule = defineRule('proposals', 'Raft', ['proposals-failing'], judgeProposals, {
-  all: ['follows-restart'],
+export const proposalsRule = defineRule({
+  id: 'proposals',
+  subject: 'Raft',
+  section: 'consensus',
+  traits: ['follows-restart'],
+  codes: {
+    'proposals-failing': {
+      severities: ['warning'],
+      when: 'Writes fail after a member has accepted them.',
+      threshold: 'More than 5 proposals fail per second, measured over at least a minute.',
+    },
+  },
+  judge: judgeProposals,
 });
 
 /**

@@ -32,18 +32,35 @@ import { learnerProgress } from '../../evidence/membership/learner-progress.js';
 import { describeAbsence, isResponding } from '../../evidence/peers/responses.js';
 import { buildTitle } from '../../evidence/title.js';
 import type { Advice } from '../../result/finding.js';
-import { defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { suggestWithoutQuorum } from '../start/down-member.js';
 import { describeLocalDown } from '../start/local-starts.js';
 import { promotionCommand } from '../steps/advised-commands.js';
 import { commandsOf, describeFirstChecks } from '../steps/member-commands.js';
 import { examineRunning } from './silent-members.js';
 
-const codes = ['quorum-lost', 'linearizable-reads-fail'] as const;
-type Code = (typeof codes)[number];
-export const quorumRule = defineRule('quorum', 'members', codes, judgeQuorum, {
-  all: ['follows-restart', 'follows-stall'],
-  'quorum-lost': ['about-lost-quorum'],
+const codes = {
+  'quorum-lost': {
+    severities: ['critical'],
+    when: 'Fewer voting members respond than a quorum needs, and a linearizable read fails.',
+    threshold: "On k0s, the peer ports decide while this host's member does not serve.",
+    traits: ['about-lost-quorum'],
+  },
+  'linearizable-reads-fail': {
+    severities: ['critical'],
+    when: 'Enough members respond, but a linearizable read fails.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+export const quorumRule = defineRule({
+  id: 'quorum',
+  link: 'consensus',
+  provesLink: true,
+  subject: 'members',
+  section: 'consensus',
+  traits: ['follows-restart', 'follows-stall', 'endangers-restart'],
+  codes,
+  judge: judgeQuorum,
 });
 
 /**
@@ -197,9 +214,25 @@ function describeResponding(margin: Margin): string {
   return `${margin.responding} of ${formatCount(margin.voters, 'voting member')} ${margin.responding === 1 ? 'responds' : 'respond'}, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
 }
 
-const countCodes = ['even-member-count', 'single-member'] as const;
-type CountCode = (typeof countCodes)[number];
-export const memberCountRule = defineRule('member-count', 'members', countCodes, judgeMemberCount);
+const countCodes = {
+  'even-member-count': {
+    severities: ['remark', 'warning'],
+    when: 'The number of voting members is even.',
+    threshold: 'It is only a remark for a minute after a member was added.',
+  },
+  'single-member': {
+    severities: ['remark'],
+    when: 'The cluster has one voting member, and serves other hosts.',
+  },
+} satisfies Codes;
+type CountCode = keyof typeof countCodes;
+export const memberCountRule = defineRule({
+  id: 'member-count',
+  subject: 'members',
+  section: 'peers',
+  codes: countCodes,
+  judge: judgeMemberCount,
+});
 
 function judgeMemberCount(evidence: ClusterEvidence): readonly Verdict<CountCode>[] {
   if (!evidence.membership.known) {

@@ -39,7 +39,7 @@ import { describeAbsence, findPeerRow, isResponding } from '../../evidence/peers
 import { buildTitle } from '../../evidence/title.js';
 import { type Advice, joinSteps } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { buildSubject, reportUnknown, type Verdict } from '../rule.js';
+import { buildSubject, type Codes, reportUnknown, type Verdict } from '../rule.js';
 import {
   describeReplacement,
   removalCommand,
@@ -48,15 +48,39 @@ import {
 } from '../steps/advised-commands.js';
 import { commandsOf, describeFirstChecks } from '../steps/member-commands.js';
 
-export const silentCodes = [
-  'member-down',
-  'member-unreachable',
-  'member-behind-tunnel',
-  'member-tls-failed',
-  'learner-down',
-  'member-never-started',
-] as const;
-type Code = (typeof silentCodes)[number];
+export const silentCodes = {
+  'member-down': {
+    severities: ['warning'],
+    when: 'A voting member does not respond.',
+    traits: ['follows-restart', 'follows-stall', 'about-absent-member'],
+  },
+  'member-unreachable': {
+    severities: ['remark', 'warning'],
+    when: 'A member is running, but it does not respond to this host.',
+    threshold: 'It is only a remark for a minute after the member was added.',
+    traits: ['follows-restart', 'follows-stall'],
+  },
+  'member-behind-tunnel': {
+    severities: ['remark'],
+    when: 'A member is out of reach behind a tunnel, but is connected to the member that responds.',
+  },
+  'member-tls-failed': {
+    severities: ['warning'],
+    when: 'The TLS connection to one member fails.',
+    traits: ['about-tls', 'about-credentials'],
+  },
+  'learner-down': {
+    severities: ['remark', 'warning'],
+    when: 'A learner does not respond.',
+    threshold: 'It is only a remark for a minute after the learner was added.',
+  },
+  'member-never-started': {
+    severities: ['remark', 'warning', 'critical'],
+    when: 'A member was added and has never started. It is critical if the quorum needs it.',
+    threshold: 'For a learner, it is only a remark during the first minute.',
+  },
+} satisfies Codes;
+type Code = keyof typeof silentCodes;
 
 /** Reports members that did not return their status, with one finding for each cause. */
 export function judgeSilentMembers(

@@ -23,14 +23,40 @@ import { buildTitle } from '../../evidence/title.js';
 import { forecastFastFill, forecastFull, type Growth, roughTime } from '../../evidence/writes/forecast.js';
 import { listSteps } from '../../result/finding.js';
 import { isProblem } from '../../result/severity.js';
-import { buildSubject, defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import {
+  buildSubject,
+  type Codes,
+  defineRule,
+  reportNeutral,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+} from '../rule.js';
 import { adviseMissingVoters, freeSpaceCommands } from '../steps/advised-commands.js';
 import { commandsOf } from '../steps/member-commands.js';
 import { adviseEqualQuota, describeSmallerQuota } from '../steps/raise-quota.js';
 
-const codes = ['quota-almost-full', 'quota-full-soon'] as const;
-type Code = (typeof codes)[number];
-export const quotaRule = defineRule('quota', 'storage', codes, judgeQuota);
+const codes = {
+  'quota-almost-full': {
+    severities: ['warning', 'critical'],
+    when: "A member's database file is near its quota. If triage has to assume the size of the quota, the finding is never critical.",
+    threshold: 'Warning: the file uses 80 % of the quota.<br>Critical: it uses 95 %.',
+  },
+  'quota-full-soon': {
+    severities: ['warning'],
+    when: 'The database will soon reach its quota, if it keeps growing at the measured rate.',
+    threshold:
+      'The quota will be full within 10 minutes. The inspector measures for longer, and warns up to 4 hours ahead.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+export const quotaRule = defineRule({
+  id: 'quota',
+  subject: 'storage',
+  section: 'space',
+  codes,
+  judge: judgeQuota,
+});
 
 function judgeQuota(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const all = findRespondingMembers(evidence);
@@ -235,12 +261,20 @@ const fragmentedMin = 0.5;
 /** etcd reuses free pages, so they do no harm in a file that takes less of its quota. */
 const harmfulQuotaUse = 0.5;
 
-export const fragmentationRule = defineRule(
-  'fragmentation',
-  'storage',
-  ['database-fragmented'],
-  judgeFragmentation,
-);
+export const fragmentationRule = defineRule({
+  id: 'fragmentation',
+  subject: 'storage',
+  section: 'space',
+  codes: {
+    'database-fragmented': {
+      severities: ['remark', 'warning'],
+      when: 'Much of a database file is free space, which a defragmentation would release.',
+      threshold:
+        'Remark: both 100 MB and half of the file are free.<br>Warning: the file also uses half of the quota, or the quota is unknown.',
+    },
+  },
+  judge: judgeFragmentation,
+});
 
 /** Leaves out learners, which refuse to be defragmented. */
 function judgeFragmentation(evidence: ClusterEvidence): readonly Verdict<'database-fragmented'>[] {

@@ -13,7 +13,7 @@ import {
 } from '../../evidence/cluster/responding-members.js';
 import { listFacts } from '../../evidence/facts.js';
 import { buildTitle } from '../../evidence/title.js';
-import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { buildSubject, type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { cancelOldDowngrade } from '../steps/advised-commands.js';
 
 /** The newest minor version of etcd 3 that gets no more fixes. */
@@ -40,18 +40,46 @@ interface Running extends RespondingMember {
   readonly version: Version;
 }
 
-const codes = [
-  'downgrade-blocks-restart',
-  'downgrade-preparing',
-  'downgrade-unfinished',
-  'incompatible-versions',
-  'upgrade-too-early',
-  'upgrade-unfinished',
-  'release-with-data-bug',
-] as const;
-type Code = (typeof codes)[number];
-export const versionsRule = defineRule('versions', 'processes', codes, judgeVersions, {
-  'upgrade-unfinished': ['follows-restart'],
+const codes = {
+  'downgrade-blocks-restart': {
+    severities: ['warning'],
+    when: "A downgrade to 3.4 is enabled on etcd 3.5, so no member starts again. Only a member's host sees that.",
+  },
+  'downgrade-preparing': {
+    severities: ['warning'],
+    when: 'A downgrade is enabled, and the data still has the newer format.',
+  },
+  'downgrade-unfinished': {
+    severities: ['warning'],
+    when: 'A downgrade is enabled, and members still run the newer version.',
+  },
+  'incompatible-versions': {
+    severities: ['warning'],
+    when: 'Members run versions of etcd that do not work together.',
+    threshold: 'The versions are more than one minor version apart.',
+  },
+  'upgrade-too-early': {
+    severities: ['warning'],
+    when: 'An upgrade began before all members had the patch release that it requires.',
+    threshold: 'etcd 3.6 requires 3.5.32, and etcd 3.7 requires 3.6.11.',
+  },
+  'upgrade-unfinished': {
+    severities: ['warning'],
+    when: 'Members run two consecutive minor versions.',
+    traits: ['follows-restart'],
+  },
+  'release-with-data-bug': {
+    severities: ['remark', 'warning'],
+    when: "A member runs a release with a known bug that can corrupt data. It is a remark if the bug needs a rare coincidence, or if etcdscope's checks before a defragmentation prevent it.",
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+export const versionsRule = defineRule({
+  id: 'versions',
+  subject: 'processes',
+  section: 'space',
+  codes,
+  judge: judgeVersions,
 });
 
 function judgeVersions(evidence: ClusterEvidence): readonly Verdict<Code>[] {

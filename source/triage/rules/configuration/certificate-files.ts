@@ -8,7 +8,7 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { formatValidity, validityTraits } from '../../evidence/configuration/validity.js';
 import { findHostEtcd, findLocal } from '../../evidence/host/own-member.js';
 import type { Advice } from '../../result/finding.js';
-import { defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import {
   authorityRenewal,
   customRenewal,
@@ -23,18 +23,37 @@ import {
 const subject = 'this host';
 const kubeadmLeaf = /\/(?:etcd\/(?:server|peer|healthcheck-client)|apiserver-etcd-client)\.crt$/u;
 
-const codes = [
-  'certificate-file-expiring',
-  'certificate-file-expired',
-  'certificate-file-not-yet-valid',
-  'certificate-file-unusable',
-] as const;
-type Code = (typeof codes)[number];
-export const certificateFilesRule = defineRule('certificate-files', 'TLS', codes, judgeCertificateFiles, {
-  'certificate-file-expiring': validityTraits.expiring,
-  'certificate-file-expired': validityTraits.expired,
-  'certificate-file-not-yet-valid': validityTraits.early,
-  'certificate-file-unusable': ['about-certificate', 'about-credentials'],
+const codes = {
+  'certificate-file-expiring': {
+    severities: ['warning', 'critical'],
+    when: 'A certificate file of etcd expires soon.',
+    threshold:
+      'A certificate counts only in the last 10 % of its lifetime.<br>Warning: it expires within 30 days.<br>Critical: it expires within 7 days.',
+    traits: validityTraits.expiring,
+  },
+  'certificate-file-expired': {
+    severities: ['critical'],
+    when: 'A certificate file of etcd has expired. In a bundle of CAs, only the CA that has signed the certificates counts.',
+    traits: validityTraits.expired,
+  },
+  'certificate-file-not-yet-valid': {
+    severities: ['critical'],
+    when: 'A certificate file of etcd is not valid yet.',
+    traits: validityTraits.early,
+  },
+  'certificate-file-unusable': {
+    severities: ['warning'],
+    when: 'A certificate file that the configuration names cannot be loaded.',
+    traits: ['about-certificate', 'about-credentials'],
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+export const certificateFilesRule = defineRule({
+  id: 'certificate-files',
+  subject: 'TLS',
+  section: 'host',
+  codes,
+  judge: judgeCertificateFiles,
 });
 
 /**

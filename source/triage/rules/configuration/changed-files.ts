@@ -26,16 +26,38 @@ import { formatPeerTable } from '../../evidence/peers/describe-table.js';
 import { findPeerRow } from '../../evidence/peers/responses.js';
 import { buildTitle } from '../../evidence/title.js';
 import { type Finding, listSteps } from '../../result/finding.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { adviseRestart, listRestartObstacles } from './restart-obstacles.js';
 
-const codes = ['ca-file-not-loaded', 'restart-would-fail', 'restart-pending'] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'ca-file-not-loaded': {
+    severities: ['warning', 'critical'],
+    when: 'etcd refuses this client or a peer whose CA is in its CA file, because that file has changed since etcd started.',
+    threshold: 'It is critical if no quorum is seen.',
+    traits: ['about-path', 'about-certificate', 'proven-by-answer'],
+  },
+  'restart-would-fail': {
+    severities: ['warning'],
+    when: "The member serves, but would not work after a restart: its edited settings are invalid, name another data directory, have a quota below the database's size or lack its peer URL, its data has another owner, its TLS files fail a new handshake with a peer, or a peer is listed with a scheme that it does not serve yet.",
+    traits: ['independent'],
+  },
+  'restart-pending': {
+    severities: ['remark'],
+    when: 'A file with settings or trusted CAs has changed since etcd started.',
+    threshold: 'A unit or a manifest does not count if the process has its arguments and variables.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const changedFilesRule = defineRule('changed-files', 'processes', codes, judgeChangedFiles, {
-  all: ['blames-no-file'],
-  'ca-file-not-loaded': ['about-path', 'about-certificate', 'proven-by-answer'],
-  'restart-would-fail': ['independent'],
+export const changedFilesRule = defineRule({
+  id: 'changed-files',
+  link: 'member',
+  scope: 'local-member',
+  subject: 'processes',
+  section: 'host',
+  traits: ['blames-no-file'],
+  codes,
+  judge: judgeChangedFiles,
 });
 
 function judgeChangedFiles(evidence: ClusterEvidence): readonly Verdict<Code>[] {

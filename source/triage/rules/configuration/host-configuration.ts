@@ -27,26 +27,52 @@ import type { Advice } from '../../result/finding.js';
 import { wholeCluster } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { findMountFault } from '../disk/mount-fault.js';
-import { defineRule, reportOk, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportOk, type Verdict } from '../rule.js';
 import { adviseOnCause } from '../start/correction.js';
 
-const codes = [
-  'clear-text-client-url',
-  'force-new-cluster-set',
-  'json-gateway-off',
-  'loopback-peer-url',
-  'members-not-rejoined',
-  'planned-mount-absent',
-  'config-keys-ignored',
-] as const;
-type Code = (typeof codes)[number];
-export const hostConfigurationRule = defineRule(
-  'host-configuration',
-  'members',
+const codes = {
+  'clear-text-client-url': {
+    severities: ['remark'],
+    when: 'etcd requires client certificates, but it also listens on an `http://` URL, where clients need no certificate.',
+  },
+  'force-new-cluster-set': {
+    severities: ['warning', 'critical'],
+    when: 'A file that starts etcd, a container or a process has `force-new-cluster`. It is critical if there may be other members.',
+  },
+  'json-gateway-off': {
+    severities: ['remark'],
+    when: 'The JSON gateway is off, because `enable-grpc-gateway` is false. etcd 3.4 also turns it off if its configuration file lacks that key.',
+  },
+  'loopback-peer-url': {
+    severities: ['warning'],
+    when: "The member list has a loopback peer URL, although this host's files name another URL.",
+    traits: ['blames-no-file'],
+  },
+  'members-not-rejoined': {
+    severities: ['remark', 'warning'],
+    when: 'Former members have not joined the cluster again since a rescue. It is a warning if `repair --from` removed them.',
+    threshold: 'The warning becomes a remark after a day.',
+  },
+  'planned-mount-absent': {
+    severities: ['warning'],
+    when: 'The member serves requests, but a volume for its data is not mounted, although `/etc/fstab` or a mount unit names that volume.',
+  },
+  'config-keys-ignored': {
+    severities: ['remark'],
+    when: 'This version of etcd ignores keys of its configuration file.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+export const hostConfigurationRule = defineRule({
+  id: 'host-configuration',
+  link: 'member',
+  scope: 'local-member',
+  subject: 'members',
+  section: 'host',
+  traits: ['may-let-start'],
   codes,
-  judgeHostConfiguration,
-  { 'loopback-peer-url': ['blames-no-file'] },
-);
+  judge: judgeHostConfiguration,
+});
 
 function judgeHostConfiguration(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const judges = [

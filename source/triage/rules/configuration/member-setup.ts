@@ -44,13 +44,34 @@ const dataCodes: Partial<Record<StartCause['id'], Code>> = {
   'duplicate-manifest': 'member-on-other-data',
 };
 
-export const memberSetupRule = defineRule(
-  'member-setup',
-  'members',
-  Object.keys(consequences) as Code[],
-  judgeMemberSetup,
-  { 'member-certificate-unusable': ['about-certificate', 'about-tls', 'about-credentials'] },
-);
+export const memberSetupRule = defineRule({
+  id: 'member-setup',
+  link: 'member',
+  provesLink: true,
+  scope: 'local-member',
+  subject: 'members',
+  section: 'host',
+  codes: {
+    'member-address-unusable': {
+      severities: ['warning', 'critical'],
+      when: 'The member serves requests, but one of its addresses or ports cannot be reached. It is critical if this host has lost an address that etcd needs for its next start.',
+    },
+    'member-certificate-unusable': {
+      severities: ['warning'],
+      when: "The member serves requests, but one of its certificates does not match its key, its CA or the member's addresses.",
+      traits: ['about-certificate', 'about-tls', 'about-credentials'],
+    },
+    'member-files-deleted': {
+      severities: ['critical'],
+      when: 'The files that etcd has open were deleted, renamed or hidden by a mount.',
+    },
+    'member-on-other-data': {
+      severities: ['critical'],
+      when: 'The member may be running on the wrong data. A copy of its manifest, or a setting that etcd ignores, names another directory that contains data.',
+    },
+  },
+  judge: judgeMemberSetup,
+});
 
 function judgeMemberSetup(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const [member, setup] = [findServingOnHost(evidence), findLocal(evidence)?.checks?.setup];

@@ -25,18 +25,42 @@ import { describeDirectory } from '../../evidence/start/start-doubt.js';
 import { buildTitle } from '../../evidence/title.js';
 import { type Advice, joinSteps, listSteps } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { defineRule, type Verdict } from '../rule.js';
+import { type Codes, defineRule, type Verdict } from '../rule.js';
 import { explainWipe } from '../steps/prevent-wipe.js';
 
-const codes = [
-  'cluster-reinitialized',
-  'revision-went-back',
-  'rescue-dropped-writes',
-  'cluster-replaced',
-] as const;
-type Code = (typeof codes)[number];
-export const sameClusterRule = defineRule('same-cluster', 'members', codes, judgeSameCluster, {
-  all: ['follows-other-data'],
+const codes = {
+  'cluster-reinitialized': {
+    severities: ['critical'],
+    when: "The members have another cluster id than before, or this host's member has begun empty while its data lies below or above its data directory.",
+    threshold:
+      'Such data counts if it is at most three levels away, was written in the last 7 days, and the cluster is at most 1,000 revisions ahead of it. It is a warning after a [restore on kops](distributions.md#kops).',
+  },
+  'revision-went-back': {
+    severities: ['critical'],
+    when: "The cluster's revision is lower than in an earlier run of etcdscope, or lower than in an old data directory on this host.",
+    threshold:
+      'A data directory counts if it is more than 1,000 revisions ahead, and was written in the last 7 days. If only the open inspector has seen the lost writes, it is a warning, which stays until the inspector ends. It is also a warning after a [restore on kops](distributions.md#kops).',
+  },
+  'rescue-dropped-writes': {
+    severities: ['warning'],
+    when: 'A rescue has dropped revisions that etcdscope had seen in this cluster.',
+  },
+  'cluster-replaced': {
+    severities: ['critical'],
+    when: 'Another cluster id has appeared at the address of an open inspector.',
+    threshold:
+      'Only the inspector reports it, in place of all other findings. `ctrl+n` [connects to that cluster](../inspector.md#another-cluster-id).',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+export const sameClusterRule = defineRule({
+  id: 'same-cluster',
+  link: 'membership',
+  subject: 'members',
+  section: 'peers',
+  traits: ['follows-other-data'],
+  codes,
+  judge: judgeSameCluster,
 });
 
 /**
@@ -103,6 +127,8 @@ function reportReplaced(foreign: ForeignCluster): Verdict<Code> {
   return {
     severity: 'critical',
     code: 'cluster-replaced',
+    // The links of a replaced cluster cannot be observed.
+    link: 'none',
     title: 'another cluster responds at this address',
     why: 'etcd was rescued, restored or re-initialized, or the address leads elsewhere now. This session neither reads nor changes that cluster',
     evidence: describeForeignCluster(foreign),

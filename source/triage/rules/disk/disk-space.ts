@@ -15,21 +15,47 @@ import {
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { Severity } from '../../result/severity.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
 /** The kubelet begins to evict pods at this share of free inodes. */
 const inodeShareMin = 0.05;
 
-const codes = [
-  'disk-almost-full',
-  'inodes-exhausted',
-  'no-space-for-copy',
-  'only-root-reserve',
-  'few-inodes',
-] as const;
-type Code = (typeof codes)[number];
-export const diskSpaceRule = defineRule('disk-space', 'storage', codes, judgeDiskSpace, {
-  all: ['blames-no-file'],
+const codes = {
+  'disk-almost-full': {
+    severities: ['critical'],
+    when: 'The disk of the database or the WAL is almost full.',
+    threshold:
+      "Less than 128 MB is free. If the WAL is on another disk, the limit for the database's disk is 34 MB.",
+  },
+  'inodes-exhausted': {
+    severities: ['critical'],
+    when: 'The disk of the database or the WAL has almost no free inodes.',
+    threshold: 'Fewer than 16 inodes are free.',
+  },
+  'no-space-for-copy': {
+    severities: ['warning'],
+    when: 'The disk has no room for the copy that a defragmentation writes.',
+  },
+  'only-root-reserve': {
+    severities: ['warning'],
+    when: 'The disk is almost full, except for the space that is reserved for root.',
+    threshold: 'The limits of `disk-almost-full` apply to the unreserved space.',
+  },
+  'few-inodes': {
+    severities: ['warning'],
+    when: 'The disk of the database or the WAL is running out of inodes.',
+    threshold: 'Less than 5 % of the inodes are free.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+export const diskSpaceRule = defineRule({
+  id: 'disk-space',
+  scope: 'local-member',
+  subject: 'storage',
+  section: 'host',
+  traits: ['blames-no-file', 'may-let-start', 'endangers-restart'],
+  codes,
+  judge: judgeDiskSpace,
 });
 
 export function judgeDiskSpace(evidence: ClusterEvidence): readonly Verdict<Code>[] {

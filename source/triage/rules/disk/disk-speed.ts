@@ -31,8 +31,20 @@ const severities: Readonly<Record<DiskGrade, Severity>> = {
   past: 'ok',
 };
 
-export const diskSpeedRule = defineRule('disk-speed', 'latency', ['slow-disk'], judgeDiskSpeed, {
-  all: ['follows-shortage', 'blames-no-file'],
+export const diskSpeedRule = defineRule({
+  id: 'disk-speed',
+  subject: 'latency',
+  section: 'speed',
+  traits: ['follows-shortage', 'blames-no-file'],
+  codes: {
+    'slow-disk': {
+      severities: ['remark', 'warning', 'critical'],
+      when: "A member's disk is slow. On the member's host, [its log counts too](#slow-disks).",
+      threshold:
+        "Remark: the p99 exceeds 10 ms for WAL fsyncs, or 25 ms for backend commits.<br>Warning: the p99 exceeds 512 ms for WAL fsyncs, or 256 ms for backend commits.<br>Critical: the member also fails requests, or the p99 of WAL fsyncs exceeds 1 s over 4 minutes or since the member's start.",
+    },
+  },
+  judge: judgeDiskSpeed,
 });
 
 function judgeDiskSpeed(evidence: ClusterEvidence): readonly Verdict<'slow-disk'>[] {

@@ -8,7 +8,6 @@ import { findDownMember } from '../../evidence/host/down-member.js';
 import { findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
 import type { StartCause } from '../../evidence/start/cause.js';
 import type { Finding } from '../../result/finding.js';
-import type { RuleId } from '../../result/rule-id.js';
 
 /**
  * Undefined if nothing suggests that the member has the wrong data, because the entry in fstab may then be obsolete.
@@ -33,7 +32,7 @@ function describeOtherData(evidence: ClusterEvidence): string | undefined {
 }
 
 /** Puts the mount first. Findings that follow from it lose their advice, which would replace data. */
-export function putMountFirst<Id extends RuleId>(findings: readonly Finding<Id>[]): readonly Finding<Id>[] {
+export function putMountFirst(findings: readonly Finding[]): readonly Finding[] {
   const mount = findings.find(({ code }) => code === 'unmounted-directory');
   if (mount === undefined) {
     return findings;

@@ -16,18 +16,30 @@ import { hasTrait } from '../../result/traits.js';
 import { prefixSteps } from '../advice.js';
 import { defineRule, type Verdict } from '../rule.js';
 
-export const clockRule = defineRule(
-  'clock',
-  'TLS',
-  ['clock-behind', 'clock-ahead'],
-  (evidence: ClusterEvidence) => {
+export const clockRule = defineRule({
+  id: 'clock',
+  link: 'host',
+  subject: 'TLS',
+  section: 'host',
+  traits: ['about-clock', 'blames-no-file'],
+  codes: {
+    'clock-behind': {
+      severities: ['critical'],
+      when: 'A CA is not valid yet, or a certificate is not valid yet and files are dated in the future.',
+    },
+    'clock-ahead': {
+      severities: ['remark', 'critical'],
+      when: 'The clock has jumped forward since the boot, past the expiry date of a certificate, and no time server confirms it. If etcd only logs a clock drift against a peer, the finding is a remark.',
+      threshold: 'The jump is longer than 30 days.',
+    },
+  },
+  judge: (evidence: ClusterEvidence) => {
     const problem = findClockProblem(evidence);
     return isClockWrong(problem)
       ? [{ ...reportClock(problem), code: `clock-${problem.state}` as const }]
       : judgeDrift(evidence);
   },
-  { all: ['about-clock', 'blames-no-file'] },
-);
+});
 
 /** Raft does not depend on the time of day, so a drift is a remark. The log does not say which clock is wrong. */
 function judgeDrift(evidence: ClusterEvidence): readonly Verdict<'clock-ahead'>[] {

@@ -12,34 +12,18 @@ import { buildTitle } from '../../evidence/title.js';
 import type { Link } from '../../result/chain.js';
 import { type Finding, isAbout, wholeCluster } from '../../result/finding.js';
 import type { LinkId } from '../../result/links.js';
-import type { RuleId } from '../../result/rule-id.js';
 import { isProblem, sortWorstFirst } from '../../result/severity.js';
 import { mapAdvice } from '../advice.js';
 import { listStartable } from '../start/local-starts.js';
 import { aimAtMember } from '../steps/select-member.js';
 
-/** The rules that judge one installation, whatever the subject of a finding is. */
-const localRules: readonly RuleId[] = [
-  'start-failure',
-  'crash-loop',
-  'unit-limit',
-  'host-configuration',
-  'member-setup',
-  'changed-files',
-  'peer-paths',
-  'disk-space',
-  'slow-requests',
-];
-
-export const isLocalRule = (rule: RuleId): boolean => localRules.includes(rule);
-
 /**
  * Keeps the findings of a local rule for each installation. For any other rule and subject, one view decides: the view
  * of a member that the finding is about, and else the first view with the worst finding.
  */
-export function joinLocalFindings<Id extends RuleId>(
-  judged: readonly { readonly view: ClusterEvidence; readonly findings: readonly Finding<Id>[] }[],
-): readonly Finding<Id>[] {
+export function joinLocalFindings(
+  judged: readonly { readonly view: ClusterEvidence; readonly findings: readonly Finding[] }[],
+): readonly Finding[] {
   const all = judged
     .toSorted((one, other) => Number(mayRestoreQuorum(other.view)) - Number(mayRestoreQuorum(one.view)))
     .flatMap(({ view, findings }) =>
@@ -48,7 +32,7 @@ export function joinLocalFindings<Id extends RuleId>(
   const groups = Map.groupBy(all, ({ finding }) => `${finding.rule} ${finding.subject}`);
   return [...groups.values()].flatMap((group) => {
     const [worst] = sortWorstFirst(group.map(({ finding }) => finding));
-    if (worst !== undefined && isLocalRule(worst.rule)) {
+    if (worst !== undefined && worst.scope === 'local-member') {
       return group.map(({ finding, name }) => addName(finding, name));
     }
     const severe = group.filter(({ finding }) => finding.severity === worst?.severity);
@@ -65,7 +49,7 @@ const mayRestoreQuorum = (view: ClusterEvidence): boolean =>
   !hasQuorum(view) && listStartable(view)[0]?.view.focus === view.focus;
 
 /** Names the container, unit or process of each local member that a problem is about, and selects the member in its commands. */
-function addMember<Id extends RuleId>(finding: Finding<Id>, view: ClusterEvidence): Finding<Id> {
+function addMember(finding: Finding, view: ClusterEvidence): Finding {
   const { key, etcd } = findLocal(view) ?? {};
   if (etcd === undefined || !isProblem(finding.severity)) {
     return { ...finding, installation: key };
@@ -86,12 +70,12 @@ function addMember<Id extends RuleId>(finding: Finding<Id>, view: ClusterEvidenc
 
 /** Lists the local members that a finding of this view is about. */
 export function listConcernedViews(finding: Finding, view: ClusterEvidence): readonly ClusterEvidence[] {
-  return isLocalRule(finding.rule)
+  return finding.scope === 'local-member'
     ? [view]
     : listLocalViews(view).filter((each) => isAbout(finding, nameLocal(each)));
 }
 
-function addName<Id extends RuleId>(finding: Finding<Id>, name: string): Finding<Id> {
+function addName(finding: Finding, name: string): Finding {
   if (isAbout(finding, name)) {
     return finding;
   }

@@ -6,8 +6,19 @@ import { isHostOfCluster } from '../../evidence/host/own-member.js';
 import { buildTitle } from '../../evidence/title.js';
 import { defineRule, reportUnknown, type Verdict } from '../rule.js';
 
-export const repairRule = defineRule('repair', 'processes', ['repair-unfinished'], judgeRepair, {
-  all: ['blames-no-file'],
+export const repairRule = defineRule({
+  id: 'repair',
+  link: 'host',
+  subject: 'processes',
+  section: 'host',
+  traits: ['blames-no-file'],
+  codes: {
+    'repair-unfinished': {
+      severities: ['warning', 'critical'],
+      when: "A `repair` that you ran on this host was interrupted, has failed, or still runs. It is critical if this host's member is down, or if a linearizable read fails.",
+    },
+  },
+  judge: judgeRepair,
 });
 
 function judgeRepair(evidence: ClusterEvidence): readonly Verdict<'repair-unfinished'>[] {

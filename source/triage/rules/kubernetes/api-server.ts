@@ -19,7 +19,14 @@ import {
 import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
 import { findRemovedNodes } from '../../evidence/kubernetes/node-lifecycle.js';
 import { buildLastingTitle } from '../../evidence/title.js';
-import { defineRule, type KubernetesVerdict, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import {
+  type Codes,
+  defineRule,
+  type KubernetesVerdict,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+} from '../rule.js';
 import { describeLastLogLine, showKubelet, showProgram } from '../steps/host-commands.js';
 import { isControllerDown } from './controllers.js';
 import { judgeEndpoint } from './endpoint.js';
@@ -30,36 +37,69 @@ import { findInManifest, judgeKubeletAccess } from './kubelet-access.js';
 import { readinessTopic } from './reading.js';
 import { judgeThrottling } from './throttling.js';
 
-const codes = [
-  'api-server-stopped',
-  'api-server-cut-off',
-  'api-server-instance-down',
-  'leases-not-renewed',
-  'api-server-uses-other-etcd',
-  'readyz-not-checked',
-  'api-server-throttles',
+const codes = {
+  'api-server-stopped': {
+    severities: ['critical'],
+    when: 'No API server keeps its lease in etcd.',
+    traits: ['symptom', 'about-program', 'follows-restart'],
+  },
+  'api-server-cut-off': {
+    severities: ['critical'],
+    when: 'An API server is running, but the nodes and controllers cannot use it.',
+    threshold: 'No node or controller has renewed a lease for 60 s.',
+    traits: ['symptom', 'follows-restart'],
+  },
+  'api-server-instance-down': {
+    severities: ['warning'],
+    when: 'One of several API servers has stopped renewing its lease. With an external etcd, a master that you have removed is reported too.',
+    threshold:
+      'The lease has not been renewed for 60 s. The finding ends after an hour, when Kubernetes removes the lease.',
+    traits: ['follows-restart'],
+  },
+  'leases-not-renewed': {
+    severities: ['critical'],
+    when: 'No lease is being renewed, although an API server may be running.',
+    traits: ['symptom', 'follows-restart'],
+  },
+  'api-server-uses-other-etcd': {
+    severities: ['critical'],
+    when: "This host's API server is ready, but writes to another etcd.",
+    traits: ['blames-no-file'],
+  },
+  'readyz-not-checked': {
+    severities: ['remark'],
+    when: 'This host is not known as a master, so `/readyz` was not requested.',
+  },
+  'api-server-throttles': {
+    severities: ['warning', 'critical'],
+    when: 'The API server throttles requests that use `admin.conf` or your own kubeconfig. It is critical for `admin.conf`.',
+    threshold: 'A list request gets HTTP 429 three times in a row.',
+    traits: ['stops-no-program', 'blames-no-file'],
+  },
   ...hostApiServerCodes,
   ...accessCodes,
-  'api-server-denies-probes',
-  'api-server-cannot-reach-kubelet',
-] as const;
-type Code = (typeof codes)[number];
+  'api-server-denies-probes': {
+    severities: ['critical'],
+    when: "The kubelet's probes of the API server fail, because they lack the credentials for `/readyz`, or because they use a closed port.",
+    traits: ['follows-restart'],
+  },
+  'api-server-cannot-reach-kubelet': {
+    severities: ['warning'],
+    when: 'The API server cannot forward a request to a kubelet.',
+    traits: ['follows-restart'],
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const apiServerRule = defineRule('api-server', 'API', codes, judgeApiServer, {
-  'api-server-stopped': ['symptom', 'about-program', 'follows-restart'],
-  'api-server-cut-off': ['symptom', 'follows-restart'],
-  'api-server-instance-down': ['follows-restart'],
-  'leases-not-renewed': ['symptom', 'follows-restart'],
-  'api-server-uses-other-etcd': ['blames-no-file'],
-  'api-server-throttles': ['stops-no-program', 'blames-no-file'],
-  'api-server-unhealthy': ['symptom', 'follows-restart'],
-  'api-server-cannot-listen': ['follows-restart'],
-  'api-server-cannot-read-file': ['symptom', 'about-credentials'],
-  'api-server-etcd-tls': ['about-tls', 'about-credentials'],
-  'api-server-etcd-unreachable': ['follows-restart'],
-  'api-server-rejects-clients': ['symptom', 'about-tls', 'about-credentials'],
-  'api-server-denies-probes': ['follows-restart'],
-  'api-server-cannot-reach-kubelet': ['follows-restart'],
+export const apiServerRule = defineRule({
+  id: 'api-server',
+  link: 'api-server',
+  provesLink: true,
+  scope: 'host',
+  subject: 'API',
+  section: 'api-server',
+  codes,
+  judge: judgeApiServer,
 });
 
 const program = 'kube-apiserver';

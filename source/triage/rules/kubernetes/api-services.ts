@@ -6,7 +6,7 @@ import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import type { ApiServiceEvidence, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { formatNames, serviceText } from '../../evidence/kubernetes/names.js';
 import { buildTitle } from '../../evidence/title.js';
-import { defineRule, reportInGrace, reportOk, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportInGrace, reportOk, type Verdict } from '../rule.js';
 import { findBundleFault, renewBundle } from './ca-bundle.js';
 import {
   correctReference,
@@ -17,10 +17,27 @@ import {
   showPods,
 } from './webhooks.js';
 
-const codes = ['api-service-unavailable', 'api-service-bad-ca-bundle'] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'api-service-unavailable': {
+    severities: ['warning'],
+    when: 'An aggregated API is unavailable.',
+    threshold: 'It has been unavailable for 3 minutes.',
+  },
+  'api-service-bad-ca-bundle': {
+    severities: ['warning'],
+    when: "An APIService's `caBundle` has no valid certificate.",
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const apiServicesRule = defineRule('api-services', 'API', codes, judgeApiServices);
+export const apiServicesRule = defineRule({
+  id: 'api-services',
+  link: 'essentials',
+  subject: 'API',
+  section: 'api-server',
+  codes,
+  judge: judgeApiServices,
+});
 
 /** A server that was just installed needs some time before it responds. */
 const startMs = 180_000;

@@ -9,13 +9,29 @@ import { isHalted } from '../../evidence/kubernetes/etcd-outage.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { buildLastingTitle } from '../../evidence/title.js';
 import { describeRun, lostWritesRisk } from '../backups/runs.js';
-import { defineRule, type Verdict } from '../rule.js';
+import { type Codes, defineRule, type Verdict } from '../rule.js';
 import { showObjects } from '../steps/view-commands.js';
 
-const codes = ['backup-cronjob-failed', 'backup-cronjob-overdue'] as const;
-type CronJobVerdict = Verdict<(typeof codes)[number]>;
+const codes = {
+  'backup-cronjob-failed': {
+    severities: ['warning'],
+    when: 'The last Job of a CronJob that backs up etcd [has saved no backup](#backup-jobs).',
+  },
+  'backup-cronjob-overdue': {
+    severities: ['warning'],
+    when: 'The Jobs of such a CronJob do not start, or do not end.',
+    threshold: 'No Job has ended 10 minutes after the third due time.',
+  },
+} satisfies Codes;
+type CronJobVerdict = Verdict<keyof typeof codes>;
 
-export const backupCronJobsRule = defineRule('backup-cronjobs', 'objects', codes, judgeBackupCronJobs);
+export const backupCronJobsRule = defineRule({
+  id: 'backup-cronjobs',
+  subject: 'objects',
+  section: 'objects',
+  codes,
+  judge: judgeBackupCronJobs,
+});
 
 function judgeBackupCronJobs(evidence: KubernetesEvidence): readonly CronJobVerdict[] {
   const { judgedAtMs } = findClusterTime(evidence);

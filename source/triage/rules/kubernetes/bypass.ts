@@ -7,7 +7,18 @@ import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
-export const bypassRule = defineRule('bypass', 'objects', ['api-server-bypassed'], judgeBypass);
+export const bypassRule = defineRule({
+  id: 'bypass',
+  subject: 'objects',
+  section: 'objects',
+  codes: {
+    'api-server-bypassed': {
+      severities: ['warning'],
+      when: 'The WAL shows that a user other than the API server has written Kubernetes objects. Only `kube triage --since` checks this.',
+    },
+  },
+  judge: judgeBypass,
+});
 
 const topic = 'whether any write bypassed the API server';
 

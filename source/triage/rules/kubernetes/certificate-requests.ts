@@ -7,21 +7,35 @@ import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import type { CertificateRequestEvidence, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import { findJoiningNodes, findRemovedNodes } from '../../evidence/kubernetes/node-lifecycle.js';
-import { defineRule, reportInGrace, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportInGrace, type Verdict } from '../rule.js';
 import { showProgram } from '../steps/host-commands.js';
 import { showObjects } from '../steps/view-commands.js';
 import { listBlockingRequests } from './kubelet-access.js';
 import { describeKubectlCaveat } from './webhooks.js';
 
-const codes = ['csr-not-approved', 'csr-not-signed'] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'csr-not-approved': {
+    severities: ['warning'],
+    when: 'A certificate signing request waits for approval.',
+    threshold:
+      'It has waited 5 minutes. If a kubelet already fails without the certificate, the request is reported at once.',
+  },
+  'csr-not-signed': {
+    severities: ['warning'],
+    when: 'An approved certificate signing request waits for its signer.',
+    threshold: 'It was approved 5 minutes ago.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const certificateRequestsRule = defineRule(
-  'certificate-requests',
-  'control',
+export const certificateRequestsRule = defineRule({
+  id: 'certificate-requests',
+  link: 'controllers',
+  subject: 'control',
+  section: 'workloads',
   codes,
-  judgeCertificateRequests,
-);
+  judge: judgeCertificateRequests,
+});
 
 /** Automatic approval of a kubelet's request takes only seconds. */
 const gracePeriodMs = 300_000;

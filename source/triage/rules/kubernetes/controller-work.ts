@@ -27,25 +27,52 @@ import { listOverdueWork, listUnstartedPods } from '../../evidence/kubernetes/ov
 import { listLiveKinds } from '../../evidence/kubernetes/storage.js';
 import { buildLastingTitle, buildTitle } from '../../evidence/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { showKubelet, showProgram } from '../steps/host-commands.js';
 import { showObjects } from '../steps/view-commands.js';
 import { isAwaitingLease, isControllerDown, nameHolder } from './controllers.js';
 import { blameNetworkPods } from './network-pods.js';
 
-const codes = [
-  'deployments-not-observed',
-  'pods-not-scheduled',
-  'pods-not-started',
-  'deletion-stuck',
-  'controller-starting',
-] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'deployments-not-observed': {
+    severities: ['warning'],
+    when: 'The controller manager has not acted on a new or changed Deployment.',
+    threshold: 'The object has waited 15 s, plus 0.2 s for each object that waits for the same step.',
+    traits: ['symptom', 'follows-restart'],
+  },
+  'pods-not-scheduled': {
+    severities: ['warning'],
+    when: 'The scheduler has not considered a new pod.',
+    threshold: 'The limit of `deployments-not-observed` applies.',
+    traits: ['symptom', 'follows-restart'],
+  },
+  'pods-not-started': {
+    severities: ['warning'],
+    when: "The kubelet of a ready node has not started a pod, or cannot create the pod's sandbox.",
+    threshold: 'The limit of `deployments-not-observed` applies.',
+    traits: ['symptom', 'follows-restart'],
+  },
+  'deletion-stuck': {
+    severities: ['warning'],
+    when: 'A deleted object still waits for a finalizer. A PersistentVolumeClaim that a pod still uses gets only a remark, with the code `controller-work-ok`.',
+    threshold: 'The object has waited 10 minutes. A node that is being drained may wait for a day.',
+  },
+  'controller-starting': {
+    severities: ['unknown'],
+    when: 'A component does not work yet, but it may still be starting or reconnecting. The exit code is 3 if nothing else is wrong.',
+    threshold:
+      'A component gets 45 s after its start, and up to 105 s after an outage of etcd or the API server.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const controllerWorkRule = defineRule('controller-work', 'control', codes, judgeWork, {
-  'deployments-not-observed': ['symptom', 'follows-restart'],
-  'pods-not-scheduled': ['symptom', 'follows-restart'],
-  'pods-not-started': ['symptom', 'follows-restart'],
+export const controllerWorkRule = defineRule({
+  id: 'controller-work',
+  link: 'controllers',
+  subject: 'control',
+  section: 'workloads',
+  codes,
+  judge: judgeWork,
 });
 
 /** A new instance waits 15 s for the lease of the old instance, and then fills its caches. */

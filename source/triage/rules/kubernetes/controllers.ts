@@ -24,14 +24,33 @@ import {
   listUsedLeases,
 } from '../../evidence/kubernetes/silent-controllers.js';
 import { buildLastingTitle, buildTitle } from '../../evidence/title.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { adviseFirewall } from '../steps/firewall-advice.js';
 import { describeLastLogLine, showProgram } from '../steps/host-commands.js';
 import { explainMemoryKill, killedForMemory } from './host/memory-kill.js';
 import { addRestart, adviseOnEnd, describeUnit } from './host/units.js';
 
-const codes = ['controller-manager-down', 'scheduler-down', 'cloud-controller-manager-down'] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'controller-manager-down': {
+    severities: ['warning', 'critical'],
+    when: 'No controller manager renews its lease, or the instance on this host fails. It is a warning while an instance still works.',
+    threshold: 'The lease has not been renewed for 60 s.',
+    traits: ['follows-restart'],
+  },
+  'scheduler-down': {
+    severities: ['warning', 'critical'],
+    when: 'No scheduler renews its lease, or the instance on this host fails. It is a warning while an instance still works.',
+    threshold: 'The lease has not been renewed for 60 s.',
+    traits: ['follows-restart'],
+  },
+  'cloud-controller-manager-down': {
+    severities: ['warning'],
+    when: 'No cloud controller manager renews its lease.',
+    threshold:
+      'The lease has not been renewed for 60 s. After a day, triage assumes that the controller was uninstalled, unless one of its pods fails or a node waits for it.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
 interface Controller {
   readonly code: Code;
@@ -63,10 +82,15 @@ const controllers: Readonly<Record<string, Controller>> = {
   },
 };
 
-export const controllersRule = defineRule('controllers', 'control', codes, judgeControllers, {
-  all: ['about-program'],
-  'controller-manager-down': ['follows-restart'],
-  'scheduler-down': ['follows-restart'],
+export const controllersRule = defineRule({
+  id: 'controllers',
+  link: 'controllers',
+  provesLink: true,
+  subject: 'control',
+  section: 'workloads',
+  traits: ['about-program'],
+  codes,
+  judge: judgeControllers,
 });
 
 /** Judges this host's scheduler and controller manager, and the leases of all. Without leader election they have no leases. */

@@ -13,22 +13,48 @@ import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
 import { buildTitle } from '../../evidence/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { listJoining } from '../membership/joining.js';
-import { defineRule, type KubernetesVerdict, reportOk, type Verdict } from '../rule.js';
+import { type Codes, defineRule, type KubernetesVerdict, reportOk, type Verdict } from '../rule.js';
 import { showProgram } from '../steps/host-commands.js';
 import { showMembers, showObjects } from '../steps/view-commands.js';
 import { isControllerDown } from './controllers.js';
 
-const codes = [
-  'host-node-missing',
-  'cluster-dns-missing',
-  'kube-proxy-missing',
-  'kubeadm-object-missing',
-  'bootstrap-token-unsigned',
-  'masters-differ-from-members',
-] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'host-node-missing': {
+    severities: ['warning', 'critical'],
+    when: 'etcd has no Node for this host. It is critical if the cluster has no Nodes at all.',
+  },
+  'cluster-dns-missing': {
+    severities: ['warning', 'critical'],
+    when: 'CoreDNS is gone, and no replacement was found. It is critical if the ClusterRoleBinding `system:coredns` proves that CoreDNS was installed.',
+  },
+  'kube-proxy-missing': {
+    severities: ['warning'],
+    when: 'kube-proxy is gone, and no replacement was found.',
+  },
+  'kubeadm-object-missing': {
+    severities: ['warning'],
+    when: 'An object that `kubeadm join` needs is missing or empty.',
+  },
+  'bootstrap-token-unsigned': {
+    severities: ['warning'],
+    when: 'The ConfigMap `cluster-info` has no signature for a valid bootstrap token.',
+    threshold: 'The token is more than a minute old.',
+  },
+  'masters-differ-from-members': {
+    severities: ['warning'],
+    when: "The control plane Nodes differ from the members of kubeadm's etcd.",
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const essentialsRule = defineRule('essentials', 'objects', codes, judgeEssentials);
+export const essentialsRule = defineRule({
+  id: 'essentials',
+  link: 'essentials',
+  subject: 'objects',
+  section: 'workloads',
+  codes,
+  judge: judgeEssentials,
+});
 
 /** A kubelet registers its Node within this time after its start. */
 const registrationMs = 15_000;

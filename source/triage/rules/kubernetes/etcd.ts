@@ -4,15 +4,35 @@ import { findEtcdOutage } from '../../evidence/kubernetes/etcd-outage.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { nameStore } from '../../evidence/sql-store/store.js';
 import { buildTitle } from '../../evidence/title.js';
-import { defineRule, type Verdict } from '../rule.js';
+import { type Codes, defineRule, type Verdict } from '../rule.js';
 
-const codes = ['kube-etcd-down', 'kube-etcd-no-quorum', 'kube-etcd-alarm'] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'kube-etcd-down': {
+    severities: ['critical'],
+    when: 'etcd does not respond.',
+    traits: ['follows-restart'],
+  },
+  'kube-etcd-no-quorum': {
+    severities: ['critical'],
+    when: 'etcd has no quorum.',
+    traits: ['follows-restart'],
+  },
+  'kube-etcd-alarm': {
+    severities: ['critical'],
+    when: 'etcd has a NOSPACE or CORRUPT alarm.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const etcdRule = defineRule('etcd', 'API', codes, judgeEtcd, {
-  all: ['symptom'],
-  'kube-etcd-down': ['follows-restart'],
-  'kube-etcd-no-quorum': ['follows-restart'],
+export const etcdRule = defineRule({
+  id: 'etcd',
+  link: 'consensus',
+  scope: 'host',
+  subject: 'API',
+  section: 'api-server',
+  traits: ['symptom'],
+  codes,
+  judge: judgeEtcd,
 });
 
 const unusable = 'kubectl fails, and no pod is scheduled, replaced or updated; running containers continue';

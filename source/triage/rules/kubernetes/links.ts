@@ -5,60 +5,11 @@ import type { KubernetesEvidence, ReadObjects } from '../../evidence/kubernetes/
 import { isHostApiServerDown } from '../../evidence/kubernetes/host-state.js';
 import { serviceText } from '../../evidence/kubernetes/names.js';
 import type { Proof } from '../../result/chain.js';
-import type { RuleId } from '../../result/rule-id.js';
 import { nothingToCheck, proven, unchecked } from '../link.js';
-import type { Rule } from '../rule.js';
-import { apiServerRule } from './api-server.js';
-import { apiServicesRule } from './api-services.js';
-import { certificateRequestsRule } from './certificate-requests.js';
-import { controllerWorkRule } from './controller-work.js';
-import { controllersRule } from './controllers.js';
-import { essentialsRule } from './essentials.js';
-import { hasOtherApiServer, isHostApiServerWaitingForLists } from './host/api-server.js';
-import { hostCertificatesRule } from './host/certificates.js';
-import { credentialsRule } from './host/credentials.js';
-import { podNetworkRule } from './host/pod-network.js';
-import { staticPodsRule } from './host/static-pods.js';
-import { namespacesRule } from './namespaces.js';
-import { nodesRule } from './nodes.js';
-import { valuesRule } from './storage/damage.js';
-import { encryptionRule } from './storage/encryption.js';
-import { floodsRule } from './storage/sizes.js';
-import { storedVersionsRule } from './storage/versions.js';
-import { systemPodsRule } from './system-pods.js';
-import { webhooksRule } from './webhooks.js';
-import { workloadsRule } from './workloads.js';
-
-/** A warning about stored values becomes the likely cause when an API server is not ready for no other known reason. */
-const promoteWhenListsFail = <Id extends RuleId, Code extends string>(
-  rule: Rule<KubernetesEvidence, Id, Code>,
-  otherwise: 'api-server' | 'none',
-): Rule<KubernetesEvidence, Id, Code> => ({
-  ...rule,
-  judge: (evidence) =>
-    rule
-      .judge(evidence)
-      .map((verdict) =>
-        verdict.severity === 'warning' && isHostApiServerWaitingForLists(evidence)
-          ? { ...verdict, severity: 'critical' }
-          : { ...verdict, link: otherwise },
-      ),
-});
+import { hasOtherApiServer } from './host/api-server.js';
 
 export const apiServerLink = {
   id: 'api-server',
-  rules: [
-    staticPodsRule,
-    hostCertificatesRule,
-    credentialsRule,
-    encryptionRule,
-    promoteWhenListsFail(storedVersionsRule, 'api-server'),
-    valuesRule,
-    promoteWhenListsFail(floodsRule, 'none'),
-    apiServerRule,
-    webhooksRule,
-  ],
-  needs: ['api-server', 'credentials'],
   prove: proveApiServer,
 } as const;
 
@@ -103,7 +54,7 @@ function proveApiServer(evidence: KubernetesEvidence): Proof {
 }
 
 /** This link has no rule of its own, because the released finding code for its faults belongs to the rule `api-server`. */
-export const endpointLink = { id: 'endpoint', rules: [], prove: proveEndpoint } as const;
+export const endpointLink = { id: 'endpoint', prove: proveEndpoint } as const;
 
 function proveEndpoint({ endpoint }: KubernetesEvidence): Proof {
   switch (endpoint?.state) {
@@ -122,8 +73,7 @@ function proveEndpoint({ endpoint }: KubernetesEvidence): Proof {
 
 export const controllersLink = {
   id: 'controllers',
-  rules: [controllersRule, controllerWorkRule, namespacesRule, certificateRequestsRule],
-  needs: ['controllers', 'controller-starting'],
+  needs: ['controller-starting'],
   prove: proveControllers,
 } as const;
 
@@ -149,7 +99,6 @@ function proveControllers(evidence: KubernetesEvidence): Proof {
 
 export const essentialsLink = {
   id: 'essentials',
-  rules: [podNetworkRule, nodesRule, essentialsRule, workloadsRule, systemPodsRule, apiServicesRule],
   prove: proveEssentials,
 } as const;
 

@@ -12,7 +12,20 @@ import { buildLastingTitle } from '../../evidence/title.js';
 import { defineRule, type Verdict } from '../rule.js';
 import { showObjects } from '../steps/view-commands.js';
 
-export const namespacesRule = defineRule('namespaces', 'control', ['namespace-terminating'], judgeNamespaces);
+export const namespacesRule = defineRule({
+  id: 'namespaces',
+  link: 'controllers',
+  subject: 'control',
+  section: 'workloads',
+  codes: {
+    'namespace-terminating': {
+      severities: ['warning'],
+      when: 'A namespace is stuck in the phase Terminating.',
+      threshold: 'It was deleted 5 minutes ago. If only pods remain in it, the limit is an hour.',
+    },
+  },
+  judge: judgeNamespaces,
+});
 
 /** The controller manager tries again every few seconds to minutes; a large namespace takes some time. */
 const gracePeriodMs = 300_000;

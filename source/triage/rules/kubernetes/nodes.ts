@@ -28,24 +28,49 @@ import {
 } from '../../evidence/kubernetes/node-lifecycle.js';
 import { buildLastingTitle, buildTitle } from '../../evidence/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { defineRule, reportInGrace, reportOk, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportInGrace, reportOk, type Verdict } from '../rule.js';
 import { showKubelet } from '../steps/host-commands.js';
 import { showObjects } from '../steps/view-commands.js';
 import { blameNetworkPods } from './network-pods.js';
 
-const codes = [
-  'node-not-reporting',
-  'all-nodes-not-reporting',
-  'node-not-ready',
-  'node-pressure',
-  'node-not-registered',
-] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'node-not-reporting': {
+    severities: ['warning', 'critical'],
+    when: 'A node does not renew its lease.',
+    threshold:
+      'Warning: the lease has not been renewed for 60 s. The limit is an hour for a worker that was cordoned beforehand, is shutting down, or is being removed.<br>Critical: a master is affected, or half of all nodes are.',
+    traits: ['follows-restart'],
+  },
+  'all-nodes-not-reporting': {
+    severities: ['critical'],
+    when: 'No node renews its lease.',
+    threshold: "No node's lease has been renewed for 60 s.",
+    traits: ['follows-restart'],
+  },
+  'node-not-ready': {
+    severities: ['warning', 'critical'],
+    when: 'A node is not ready. It is critical if all nodes are not ready for the same reason.',
+    threshold: 'The node has not been ready for 3 minutes.',
+    traits: ['follows-restart'],
+  },
+  'node-pressure': {
+    severities: ['warning'],
+    when: 'A node reports memory, disk or PID pressure.',
+  },
+  'node-not-registered': {
+    severities: ['warning'],
+    when: "This host's kubelet runs, but the API server does not find its Node.",
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const nodesRule = defineRule('nodes', 'nodes', codes, judgeNodes, {
-  'node-not-reporting': ['follows-restart'],
-  'all-nodes-not-reporting': ['follows-restart'],
-  'node-not-ready': ['follows-restart'],
+export const nodesRule = defineRule({
+  id: 'nodes',
+  link: 'essentials',
+  subject: 'nodes',
+  section: 'workloads',
+  codes,
+  judge: judgeNodes,
 });
 
 /** Judges whether the kubelets renew their leases, and what they say about their nodes. */

@@ -5,7 +5,13 @@ import { formatNames } from '../../evidence/kubernetes/names.js';
 import { defineRule, reportUnknown, type Verdict } from '../rule.js';
 import { judgeEncryption } from './storage/encryption.js';
 
-export const readingRule = defineRule('reading', 'objects', [], judgeReading);
+export const readingRule = defineRule({
+  id: 'reading',
+  scope: 'host',
+  subject: 'objects',
+  codes: {},
+  judge: judgeReading,
+});
 
 function listReadings(evidence: KubernetesEvidence): Readonly<Record<string, ReadObjects<unknown>>> {
   return {

@@ -22,7 +22,7 @@ import { isControllerSilent } from '../../evidence/kubernetes/silent-controllers
 import { buildTitle } from '../../evidence/title.js';
 import type { Advice } from '../../result/finding.js';
 import { isProblem } from '../../result/severity.js';
-import { defineRule, reportOk, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportOk, type Verdict } from '../rule.js';
 import { isThisNode } from '../steps/host-commands.js';
 import { showObjects } from '../steps/view-commands.js';
 import { explainLostLease } from './controllers.js';
@@ -30,16 +30,44 @@ import { blameNetworkPods, isFailingNetworkPod, startingStatus } from './network
 import { judgeNodes } from './nodes.js';
 import { judgeWebhooks } from './webhooks.js';
 
-const codes = [
-  'system-pod-failing',
-  'system-pod-pending',
-  'system-pod-not-ready',
-  'system-pod-terminating',
-  'system-pods-missing',
-] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'system-pod-failing': {
+    severities: ['warning'],
+    when: "A system pod crashes or fails. After `OOMKilled`, it names the memory limit. Only the node's kernel log says whether that limit was reached.",
+  },
+  'system-pod-pending': {
+    severities: ['warning'],
+    when: 'A system pod has not started.',
+    threshold:
+      'It was created 2 minutes ago. On a node that is joining, the pods of DaemonSets get 10 minutes.',
+  },
+  'system-pod-not-ready': {
+    severities: ['warning'],
+    when: 'A system pod is running, but it is not ready.',
+    threshold:
+      "It has not been ready for 2 minutes. If most of a workload's several replicas are unhealthy, they are reported at once.",
+  },
+  'system-pod-terminating': {
+    severities: ['warning'],
+    when: 'A deleted system pod still exists.',
+    threshold: 'Its grace period ended a minute ago.',
+  },
+  'system-pods-missing': {
+    severities: ['warning'],
+    when: 'A workload has fewer system pods than it should have.',
+    threshold: 'The pods have been missing for 2 minutes.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const systemPodsRule = defineRule('system-pods', 'nodes', codes, judgeSystemPods);
+export const systemPodsRule = defineRule({
+  id: 'system-pods',
+  link: 'essentials',
+  subject: 'nodes',
+  section: 'workloads',
+  codes,
+  judge: judgeSystemPods,
+});
 
 /** Reports pods of Kubernetes itself that crash, wait or are missing. Pods on a silent node are reported with their node. */
 function judgeSystemPods(evidence: KubernetesEvidence): readonly Verdict<Code>[] {

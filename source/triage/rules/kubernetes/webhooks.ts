@@ -16,23 +16,50 @@ import { formatNames, serviceText } from '../../evidence/kubernetes/names.js';
 import { buildTitle } from '../../evidence/title.js';
 import type { Advice } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { defineRule, type KubernetesVerdict, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import {
+  type Codes,
+  defineRule,
+  type KubernetesVerdict,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+} from '../rule.js';
 import { showObjects } from '../steps/view-commands.js';
 import { type BundleFault, findBundleFault, renewBundle } from './ca-bundle.js';
 
-const codes = [
-  'webhook-unavailable',
-  'webhook-bad-ca-bundle',
-  'conversion-webhook-unavailable',
-  'conversion-webhook-bad-ca-bundle',
-] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'webhook-unavailable': {
+    severities: ['warning', 'critical'],
+    when: 'The service of a webhook with `failurePolicy: Fail` is unavailable. It is critical if the webhook blocks its own pods, the pods of `kube-system`, or the renewal of node leases.',
+  },
+  'webhook-bad-ca-bundle': {
+    severities: ['warning', 'critical'],
+    when: "A webhook's `caBundle` has no valid certificate. It is critical with `failurePolicy: Fail`.",
+  },
+  'conversion-webhook-unavailable': {
+    severities: ['warning'],
+    when: 'The service of a conversion webhook is unavailable.',
+  },
+  'conversion-webhook-bad-ca-bundle': {
+    severities: ['warning'],
+    when: "A conversion webhook's `caBundle` has no valid certificate.",
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 type Result = KubernetesVerdict<Code>;
 type Webhook = Pick<WebhookEvidence, 'service' | 'caBundle'>;
 /** Webhooks that cannot be called for the same reason. */
 type Failing<Item, Reason> = readonly [Group<Item>, Reason];
 
-export const webhooksRule = defineRule('webhooks', 'API', codes, judgeWebhooks, { all: ['blames-no-file'] });
+export const webhooksRule = defineRule({
+  id: 'webhooks',
+  link: 'api-server',
+  subject: 'API',
+  section: 'api-server',
+  traits: ['blames-no-file'],
+  codes,
+  judge: judgeWebhooks,
+});
 
 /** Reports webhooks that cannot be called: their service lacks an endpoint or their port, or their caBundle verifies nothing. */
 export function judgeWebhooks(evidence: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {

@@ -30,8 +30,20 @@ import { judgeWebhooks } from './webhooks.js';
 const code = 'workloads-blocked';
 type Blockage = Verdict<typeof code>;
 
-export const workloadsRule = defineRule('workloads', 'nodes', [code], judgeWorkloads, {
-  all: ['blames-no-file'],
+export const workloadsRule = defineRule({
+  id: 'workloads',
+  link: 'essentials',
+  subject: 'nodes',
+  section: 'workloads',
+  traits: ['blames-no-file'],
+  codes: {
+    'workloads-blocked': {
+      severities: ['warning'],
+      when: 'One cause keeps many pods from running, or a workload keeps creating pods that fail.',
+      threshold: '[Blocked workloads](#blocked-workloads) lists the limits of each case.',
+    },
+  },
+  judge: judgeWorkloads,
 });
 
 /**

@@ -11,17 +11,11 @@ import {
   hasSeveralLocal,
 } from '../../evidence/host/own-member.js';
 import type { Proof } from '../../result/chain.js';
-import { clockRule } from '../host/clock.js';
-import { repairRule } from '../host/repair.js';
 import { proven, unchecked } from '../link.js';
-import { crashLoopRule } from '../logs/crash-loop.js';
-import { unitLimitRule } from '../logs/unit-limit.js';
-import { supervisorRule } from '../services/supervisor.js';
 import { explainMissingMember } from './without-member.js';
 
 export const hostLink = {
   id: 'host',
-  rules: [clockRule, repairRule, supervisorRule, unitLimitRule, crashLoopRule],
   prove: proveHost,
 } as const;
 

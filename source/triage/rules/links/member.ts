@@ -2,17 +2,11 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findHostEtcd, findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { Proof } from '../../result/chain.js';
-import { changedFilesRule } from '../configuration/changed-files.js';
-import { hostConfigurationRule } from '../configuration/host-configuration.js';
-import { memberSetupRule } from '../configuration/member-setup.js';
 import { proven, unchecked } from '../link.js';
-import { startFailureRule } from '../start/start-failure.js';
 import { explainMissingMember } from './without-member.js';
 
 export const memberLink = {
   id: 'member',
-  rules: [hostConfigurationRule, changedFilesRule, startFailureRule, memberSetupRule],
-  needs: ['member-setup'],
   prove: proveMember,
   findLabel(evidence: ClusterEvidence): string | undefined {
     const own = findMemberOnHost(evidence);

@@ -3,16 +3,11 @@ import { findFailure } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findHostEtcd, findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
 import type { Proof } from '../../result/chain.js';
-import { sameClusterRule } from '../data-directories/same-cluster.js';
 import { proven, unchecked } from '../link.js';
-import { membershipRule } from '../membership/membership.js';
-import { splitBrainRule } from '../split-brain/split-brain.js';
 import { explainMissingMember } from './without-member.js';
 
 export const membershipLink = {
   id: 'membership',
-  rules: [splitBrainRule, sameClusterRule, membershipRule],
-  needs: ['membership'],
   prove: proveMembership,
 } as const;
 

@@ -5,13 +5,10 @@ import { findHostEtcd, findMemberOnHost, hasSeveralLocal } from '../../evidence/
 import { listReachedMembers } from '../../evidence/peers/responses.js';
 import type { Proof } from '../../result/chain.js';
 import { nothingToCheck, proven, unchecked } from '../link.js';
-import { listConnections, peerConnectionsRule } from '../peers/peer-connections.js';
-import { peerPathsRule } from '../peers/peer-paths.js';
+import { listConnections } from '../peers/peer-connections.js';
 
 export const peersLink = {
   id: 'peers',
-  rules: [peerPathsRule, peerConnectionsRule],
-  needs: ['peer-paths'],
   prove: provePeers,
 } as const;
 

@@ -9,7 +9,20 @@ import { buildTitle } from '../../evidence/title.js';
 import { defineRule, type Verdict } from '../rule.js';
 import { describeClients, formatCores } from './culprits.js';
 
-export const clientLoadRule = defineRule('clients', 'latency', ['client-load'], judgeClientLoad);
+export const clientLoadRule = defineRule({
+  id: 'clients',
+  subject: 'latency',
+  section: 'speed',
+  codes: {
+    'client-load': {
+      severities: ['remark', 'warning'],
+      when: 'Clients put a heavy load on a member.',
+      threshold:
+        'Each second, a member sends or receives 3 MB, gets 2,000 requests, or checks five passwords.',
+    },
+  },
+  judge: judgeClientLoad,
+});
 
 /** Load is no fault, so this is a remark. `explainSymptoms` makes it a warning if the member is slow. */
 function judgeClientLoad(evidence: ClusterEvidence): readonly Verdict<'client-load'>[] {

@@ -9,19 +9,37 @@ import { exceedsMemoryLimit, findShortage, type Shortage } from '../../evidence/
 import { listBrokenPaths, type PathFault } from '../../evidence/peers/broken-paths.js';
 import { needsReplacementData, type StartCause } from '../../evidence/start/cause.js';
 import type { Advice } from '../../result/finding.js';
-import { defineRule, type Verdict } from '../rule.js';
+import { type Codes, defineRule, type Verdict } from '../rule.js';
 import { describeCompetitors, formatCores, suggestLifting } from './culprits.js';
 
-const codes = ['cpu-shortage', 'memory-shortage'] as const;
-export const hostResourcesRule = defineRule('host-resources', 'processes', codes, judgeHostResources, {
-  all: ['about-shortage'],
+const codes = {
+  'cpu-shortage': {
+    severities: ['remark', 'warning', 'critical'],
+    when: 'etcd gets too little CPU time. It is critical if the shortage is severe and the member fails requests.',
+    threshold:
+      'Remark: etcd is throttled 20 % of the time, steal time reaches 30 %, or etcd waits for a CPU twice as long as it runs.<br>Warning: etcd stays throttled 50 % of the time.',
+  },
+  'memory-shortage': {
+    severities: ['remark', 'warning', 'critical'],
+    when: 'etcd gets too little memory. It is critical if the shortage is severe and the member fails requests.',
+    threshold:
+      "etcd has 20 major page faults per second while memory is scarce, or it exceeds its cgroup's `memory.high` by 5 %.",
+  },
+} satisfies Codes;
+export const hostResourcesRule = defineRule({
+  id: 'host-resources',
+  subject: 'processes',
+  section: 'host',
+  traits: ['about-shortage'],
+  codes,
+  judge: judgeHostResources,
 });
 
 /** Short waits for a CPU are only worth a remark if another program uses this many cores. */
 const competitorCoresMin = 0.5;
 
 /** A shortage is only a remark. `explainSymptoms` makes it a warning if another finding proves that etcd is harmed. */
-function judgeHostResources(evidence: ClusterEvidence): readonly Verdict<(typeof codes)[number]>[] {
+function judgeHostResources(evidence: ClusterEvidence): readonly Verdict<keyof typeof codes>[] {
   const shortage = findShortage(evidence);
   const competitorCores = shortage?.load.competitors?.cpu[0]?.amount ?? 0;
   if (shortage === undefined || (shortage.isMild && competitorCores < competitorCoresMin)) {

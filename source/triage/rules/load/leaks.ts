@@ -11,12 +11,37 @@ import { measureQuotaUse, quotaWarning } from '../../evidence/cluster/storage.js
 import { findGrowth, type Growth, manyWatchers, readCount } from '../../evidence/load/growth.js';
 import { describeFillingLeases, measureUsedBytes } from '../../evidence/writes/lease-space.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { defineRule, type Verdict } from '../rule.js';
+import { type Codes, defineRule, type Verdict } from '../rule.js';
 import { describeClients } from './culprits.js';
 
-const codes = ['watchers-growing', 'many-watchers', 'leases-growing'] as const;
-type LeakVerdict = Verdict<(typeof codes)[number]>;
-export const leaksRule = defineRule('leaks', 'processes', codes, judgeLeaks);
+const codes = {
+  'watchers-growing': {
+    severities: ['remark', 'warning'],
+    when: 'The number of watchers on a member keeps growing.',
+    threshold:
+      'Remark: the member has 500 watchers, and gains 5 per second.<br>Warning: the number has grown steadily for 5 minutes, by both 500 and 10 % of the total. The warning limit of `many-watchers` applies too.',
+  },
+  'many-watchers': {
+    severities: ['remark', 'warning'],
+    when: 'A member has very many watchers.',
+    threshold:
+      'Remark: it has 10,000 watchers.<br>Warning: it has 100,000 watchers, and an average of 1,000 per stream or connection.',
+  },
+  'leases-growing': {
+    severities: ['remark', 'warning'],
+    when: 'The number of leases keeps growing, or many leases are unused. A lease is unused if it has no keys, and a TTL of 5 minutes or more.',
+    threshold:
+      'Growth has the same limits as in `watchers-growing`.<br>Remark: 10,000 leases are unused.<br>Warning: 50,000 leases are unused. It is also a warning if mostly unused leases may take half of a database that is at 80 % of its quota.',
+  },
+} satisfies Codes;
+type LeakVerdict = Verdict<keyof typeof codes>;
+export const leaksRule = defineRule({
+  id: 'leaks',
+  subject: 'processes',
+  section: 'speed',
+  codes,
+  judge: judgeLeaks,
+});
 
 function judgeLeaks(evidence: ClusterEvidence): readonly LeakVerdict[] {
   const measured = findMeasuredMembers(evidence);

@@ -15,7 +15,20 @@ import { adviseOnCause } from '../start/correction.js';
 const filesWarning = 0.8;
 const filesCritical = 0.95;
 
-export const openFilesRule = defineRule('open-files', 'processes', ['open-files-near-limit'], judgeOpenFiles);
+export const openFilesRule = defineRule({
+  id: 'open-files',
+  subject: 'processes',
+  section: 'speed',
+  codes: {
+    'open-files-near-limit': {
+      severities: ['warning', 'critical'],
+      when: "A member is near its limit on open files. It is always critical if this host's member accepts no more connections.",
+      threshold:
+        'Warning: it uses 80 % of the limit, or has at most 150 files left.<br>Critical: it uses 95 % of the limit.',
+    },
+  },
+  judge: judgeOpenFiles,
+});
 
 function judgeOpenFiles(evidence: ClusterEvidence): readonly Verdict<'open-files-near-limit'>[] {
   const measured = findMeasuredMembers(evidence);
@@ -80,7 +93,19 @@ function judgeFileMetrics(measured: readonly MeasuredMember[]): readonly Verdict
 
 const memoryWarning = 0.7;
 
-export const memoryRule = defineRule('memory', 'processes', ['high-memory-use'], judgeMemory);
+export const memoryRule = defineRule({
+  id: 'memory',
+  subject: 'processes',
+  section: 'host',
+  codes: {
+    'high-memory-use': {
+      severities: ['warning'],
+      when: "etcd uses most of this host's memory. The cached pages of the database file are not counted.",
+      threshold: 'etcd uses 70 % of the memory.',
+    },
+  },
+  judge: judgeMemory,
+});
 
 /**
  * Judges the memory of the member on this host, because only this host's memory is known. Pages of the database

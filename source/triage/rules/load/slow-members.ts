@@ -17,8 +17,20 @@ const samplesMax = 9;
 const stallsMin = 3;
 const slowShareMin = 0.1;
 
-export const responseTimesRule = defineRule('response-times', 'latency', ['slow-member'], judgeSlowMembers, {
-  all: ['follows-slowness'],
+export const responseTimesRule = defineRule({
+  id: 'response-times',
+  subject: 'latency',
+  section: 'speed',
+  traits: ['follows-slowness'],
+  codes: {
+    'slow-member': {
+      severities: ['warning'],
+      when: 'A member responds more slowly than the other members.',
+      threshold:
+        'The member stalls 3 times, and 10 % of its probes are slow. A probe is slow if it takes 100 ms, and also 5 times as long as on the other members.',
+    },
+  },
+  judge: judgeSlowMembers,
 });
 
 /** Compares the latency of each member with the latency of the other members and with the heartbeat interval. */

@@ -21,22 +21,34 @@ const startMaxMs = 5 * minuteMs;
 /** If etcdscope ran for a smaller part of a stall, the whole machine was starved. */
 const awakeShareMin = 0.8;
 
-export const stallsRule = defineRule(
-  'stalls',
-  'latency',
-  ['defragmenting', 'member-stalled'],
-  (evidence: ClusterEvidence) => [
+export const stallsRule = defineRule({
+  id: 'stalls',
+  subject: 'latency',
+  section: 'speed',
+  codes: {
+    defragmenting: {
+      severities: ['warning', 'critical'],
+      when: "A defragmentation blocks this host's member. Wait for its end, and do not restart etcd. `repair` does nothing meanwhile. It is critical without a quorum.",
+      threshold:
+        'The member leaves a request unanswered, and a running process has locked `member/snap/db.tmp*`, or the log of the present run shows a start without an end.',
+      traits: ['blames-no-file', 'independent'],
+    },
+    'member-stalled': {
+      severities: ['remark', 'warning'],
+      when: 'A member did not respond for a while during this check, although it has returned its status. Time in which etcdscope itself did not run is not counted.',
+      threshold:
+        'Remark: 2 s. The verdict is then "a fault is too new to judge".<br>Warning: 5 s, if the member cannot have been starting, and a second witness exists: its log shows a defragmentation, other members responded meanwhile, or etcdscope kept running on the same host.',
+      traits: ['follows-slowness', 'follows-restart'],
+    },
+  },
+  judge: (evidence: ClusterEvidence) => [
     ...judgeDefragmentation(evidence),
     ...(evidence.stalls ?? []).flatMap((stall) => {
       const member = evidence.members.find(({ id }) => id === stall.id);
       return member === undefined ? [] : [judgeStall(evidence, member, stall)];
     }),
   ],
-  {
-    defragmenting: ['blames-no-file', 'independent'],
-    'member-stalled': ['follows-slowness', 'follows-restart'],
-  },
-);
+});
 
 function judgeDefragmentation(evidence: ClusterEvidence): readonly Verdict<'defragmenting'>[] {
   const [member, signs] = [findMemberOnHost(evidence), listDefragmentationSigns(evidence)];

@@ -8,9 +8,9 @@ import { chainFacts, type Facts } from '../../evidence/facts.js';
 import { findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
 import { type FailedRun, failureWindowMs, type LogEvidence } from '../../evidence/logs/evidence.js';
 import { findEndingLimit } from '../../evidence/logs/unit-limit.js';
+import { knownCauses } from '../../evidence/start/causes/catalogue.js';
 import { buildTitle } from '../../evidence/title.js';
-import { defineRule, type Verdict } from '../rule.js';
-import { messageAdvice } from '../start/message-advice.js';
+import { type Codes, defineRule, type Verdict } from '../rule.js';
 import { commandsOf } from '../steps/member-commands.js';
 
 const loopLength = 3;
@@ -24,10 +24,35 @@ const stopLoopMs = 10 * minuteMs;
  */
 const backOffMs = { crashes: 20_000, stops: 150_000 } as const;
 
-const codes = ['member-keeps-crashing', 'member-keeps-stopping', 'member-restarted'] as const;
-type Code = (typeof codes)[number];
-export const crashLoopRule = defineRule('crash-loop', 'processes', codes, judgeCrashLoop, {
-  'member-restarted': ['follows-restart'],
+const codes = {
+  'member-keeps-crashing': {
+    severities: ['warning'],
+    when: 'etcd serves requests now, but it has crashed repeatedly after successful starts.',
+    threshold:
+      "It has crashed 3 times in the last hour. The planned stops of kops' etcd-manager do not count, and its own restarts count only after a fatal error or an OOM kill.",
+  },
+  'member-keeps-stopping': {
+    severities: ['warning'],
+    when: 'etcd serves requests now, but the kubelet keeps stopping it.',
+    threshold:
+      "The last stop was less than 10 minutes ago, and etcd was restarted 10 times in a row, as its logs or the kubelet's back-off show. If the kubelet and containerd use different cgroup drivers, 3 restarts are enough.",
+  },
+  'member-restarted': {
+    severities: ['remark'],
+    when: 'etcd serves requests now, but earlier runs have failed.',
+    threshold: 'It has failed twice in the last 24 hours.',
+    traits: ['follows-restart'],
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+export const crashLoopRule = defineRule({
+  id: 'crash-loop',
+  link: 'host',
+  scope: 'local-member',
+  subject: 'processes',
+  section: 'host',
+  codes,
+  judge: judgeCrashLoop,
 });
 
 /** Judges the earlier runs of etcd. Failed starts before a successful start are only a remark. */
@@ -149,7 +174,7 @@ function suggestReading(
   { oomKill }: LogEvidence,
 ): Text {
   if (fatal === undefined && oomKill !== undefined) {
-    return messageAdvice['oom-killed'];
+    return knownCauses['oom-killed'].correction;
   }
   return fatal === undefined && ending === undefined
     ? message`see whether it ran out of memory: ${shellCommand('journalctl -k -g "Killed process"')}`

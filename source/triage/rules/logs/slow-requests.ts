@@ -63,14 +63,23 @@ const singleAgreement = { name: 'waiting for the disk or for earlier requests', 
 /** These requests did slow work themselves, and other requests may have waited behind them. */
 const costlyDelays: readonly Delay[] = ['size', 'lease', 'authentication'];
 
-export const slowRequestsRule = defineRule(
-  'slow-requests',
-  'latency',
-  ['slow-requests-logged'],
-  (evidence: ClusterEvidence) =>
+export const slowRequestsRule = defineRule({
+  id: 'slow-requests',
+  scope: 'local-member',
+  subject: 'latency',
+  section: 'host',
+  traits: ['follows-slowness'],
+  codes: {
+    'slow-requests-logged': {
+      severities: ['remark', 'warning'],
+      when: "The log of this host's member shows slow requests, or repeated defragmentations that stalled it.",
+      threshold:
+        "Only the last 10 minutes count. Requests during an outage and in the 30 s after it get a remark of their own, unless they waited for the disk. An outage is the member's start, 10 s without a leader, or the election after the leader went down.<br>Remark: 5 requests were slow, or one request took 500 ms.<br>Warning: 200 requests took 500 ms each. If they are spread over 3 different minutes, 20 such requests are enough.<br>Warning: 3 defragmentations took 2 s each. The finding then names the defragmentations in place of the requests that waited. Find the job that defragments the member, and run it less often.",
+    },
+  },
+  judge: (evidence: ClusterEvidence) =>
     judgeDefragmentations(evidence) ?? [...judgeSlowRequests(evidence), ...reportOutageRequests(evidence)],
-  { all: ['follows-slowness'] },
-);
+});
 
 export const defragmentationImpact =
   'a defragmentation blocks all reads and writes of its member until it has finished';

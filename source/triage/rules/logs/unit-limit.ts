@@ -15,8 +15,22 @@ import { buildTitle } from '../../evidence/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, type Verdict } from '../rule.js';
 
-export const unitLimitRule = defineRule('unit-limit', 'processes', ['unit-ends-member'], judgeUnitLimit, {
-  all: ['about-unit-limit', 'blames-no-file'],
+export const unitLimitRule = defineRule({
+  id: 'unit-limit',
+  link: 'host',
+  scope: 'local-member',
+  subject: 'processes',
+  section: 'host',
+  traits: ['about-unit-limit', 'blames-no-file'],
+  codes: {
+    'unit-ends-member': {
+      severities: ['warning'],
+      when: 'etcd serves requests now, but systemd will end it at a limit of its unit.',
+      threshold:
+        '`TimeoutStartSec`: the unit is still starting, although etcd has served for 5 seconds, or served before the last timeout. `WatchdogSec` and `RuntimeMaxSec`: the limit is below an hour and has ended the last run, the present run has not outlasted it, and systemd counts 2 restarts.',
+    },
+  },
+  judge: judgeUnitLimit,
 });
 
 const settings = {

@@ -12,15 +12,37 @@ import {
 import { findDownMember, needsClusterData } from '../../evidence/host/down-member.js';
 import { learnerProgress } from '../../evidence/membership/learner-progress.js';
 import { buildTitle } from '../../evidence/title.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { dataGapAdvice, promotionCommand, removalCommand } from '../steps/advised-commands.js';
 
 /** A learner that is behind and has not moved for this long does not catch up by itself. */
 const stuckAfterMs = 60_000;
 
-const codes = ['only-learner-responds', 'learner-ready', 'learner-stuck'] as const;
-type Code = (typeof codes)[number];
-export const learnerRule = defineRule('learner', 'members', codes, judgeLearner);
+const codes = {
+  'only-learner-responds': {
+    severities: ['warning'],
+    when: 'Only a learner responds, and no voting member is known.',
+  },
+  'learner-ready': {
+    severities: ['remark', 'warning'],
+    when: "A learner has caught up, and can be promoted. It is a warning if this host's member needs to join, because etcd accepts only one learner at a time.",
+    threshold: "The learner has 90 % of the leader's log, and is fewer than 1,000 entries behind.",
+  },
+  'learner-stuck': {
+    severities: ['warning'],
+    when: 'A learner does not catch up, or its revision proves that it lacks data.',
+    threshold:
+      'The learner is 1,000 entries behind, and has not advanced for a minute. A lack of data is reported at once.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+export const learnerRule = defineRule({
+  id: 'learner',
+  subject: 'members',
+  section: 'peers',
+  codes,
+  judge: judgeLearner,
+});
 
 function judgeLearner(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   if (!evidence.membership.known) {

@@ -13,13 +13,20 @@ import type { Advice } from '../../result/finding.js';
 import { defineRule, type Verdict } from '../rule.js';
 import { removalCommand } from '../steps/advised-commands.js';
 
-export const leftOverMembersRule = defineRule(
-  'left-over-members',
-  'members',
-  ['zombie-members'],
-  judgeLeftOverMembers,
-  { all: ['blames-no-file'] },
-);
+export const leftOverMembersRule = defineRule({
+  id: 'left-over-members',
+  link: 'membership',
+  subject: 'members',
+  section: 'peers',
+  traits: ['blames-no-file'],
+  codes: {
+    'zombie-members': {
+      severities: ['warning'],
+      when: 'The database lists members that Raft does not have, for example after a restore by etcd 3.4.',
+    },
+  },
+  judge: judgeLeftOverMembers,
+});
 
 function judgeLeftOverMembers(evidence: ClusterEvidence): readonly Verdict<'zombie-members'>[] {
   const leftOver = listLeftOverMembers(evidence);

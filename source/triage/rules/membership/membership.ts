@@ -7,7 +7,20 @@ import { quoteLog } from '../../evidence/facts.js';
 import { findOwnLog, findServingOnHost } from '../../evidence/host/own-member.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
-export const membershipRule = defineRule('membership', 'members', ['other-cluster-calls'], judgeMembership);
+export const membershipRule = defineRule({
+  id: 'membership',
+  link: 'membership',
+  provesLink: true,
+  subject: 'members',
+  section: 'peers',
+  codes: {
+    'other-cluster-calls': {
+      severities: ['warning'],
+      when: "This host's member keeps logging `cluster ID mismatch`.",
+    },
+  },
+  judge: judgeMembership,
+});
 
 /** Judges whether members of another cluster take this host's member for their peer. */
 function judgeMembership(evidence: ClusterEvidence): readonly Verdict<'other-cluster-calls'>[] {

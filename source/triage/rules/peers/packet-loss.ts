@@ -7,7 +7,20 @@ import { findVoters, memberLabel, namesOf } from '../../evidence/cluster/respond
 import { findPacketLoss, hasFailedRead, type PacketLoss } from '../../evidence/load/read-stalls.js';
 import { buildSubject, defineRule, type Verdict } from '../rule.js';
 
-export const packetLossRule = defineRule('packet-loss', 'latency', ['lossy-peer-network'], judgePacketLoss);
+export const packetLossRule = defineRule({
+  id: 'packet-loss',
+  subject: 'latency',
+  section: 'speed',
+  codes: {
+    'lossy-peer-network': {
+      severities: ['remark', 'warning', 'critical'],
+      when: 'The network between the members loses packets: some linearizable reads stall. Without retransmissions on this host, status requests and disks must be fast meanwhile. Every voter must respond, and the user must be allowed to read.',
+      threshold:
+        "Remark: 5 separate stalls in 10 s, one of them 200 ms or longer.<br>Warning: this host's TCP retransmissions, or the members' recent round trips or slow read indexes confirm it.<br>Critical: a read also failed after its retry.",
+    },
+  },
+  judge: judgePacketLoss,
+});
 
 function judgePacketLoss(evidence: ClusterEvidence): readonly Verdict<'lossy-peer-network'>[] {
   const loss = findPacketLoss(evidence);

@@ -19,8 +19,8 @@ import {
 } from '../../evidence/peers/broken-paths.js';
 import type { DialError, MemberAccess, OwnRow } from '../../evidence/peers/evidence.js';
 import { findPeerTable } from '../../evidence/peers/responses.js';
+import { knownCauses } from '../../evidence/start/causes/catalogue.js';
 import { joinAdvice } from '../advice.js';
-import { messageAdvice } from '../start/message-advice.js';
 import { adviseOpening, formatPorts } from '../steps/firewall-advice.js';
 import { commandsOf } from '../steps/member-commands.js';
 import { adviseUnblocking } from '../steps/unblock-advice.js';
@@ -248,7 +248,7 @@ function adviseOnListedUrl(
         title: `the member list has another scheme than the peer port of ${names}`,
         next: isWorking
           ? message`one member at a time, restart ${names}${markRestart(group.map(({ member }) => memberLabel(member)))} with the listed scheme in ${listenPeerUrls}, or change the list with ${updatePeerUrl}. For https, all members need their peer certificates first`
-          : messageAdvice['peer-scheme'],
+          : knownCauses['peer-scheme'].correction,
       };
     case 'moved':
       return {

@@ -8,7 +8,7 @@ import { describeRepeatedError, findLocal, findMemberOnHost } from '../../eviden
 import { type BrokenPath, listBrokenPaths, listBrokenVoterPaths } from '../../evidence/peers/broken-paths.js';
 import { formatPeerTable } from '../../evidence/peers/describe-table.js';
 import { isResponding } from '../../evidence/peers/responses.js';
-import type { CauseId } from '../../evidence/start/cause-ids.js';
+import type { CauseId } from '../../evidence/start/causes/catalogue.js';
 import { type Finding, type FindingCode, isAbout } from '../../result/finding.js';
 import { repairPathFirst } from '../start/down-member.js';
 

@@ -10,13 +10,21 @@ import { commandsOf } from '../steps/member-commands.js';
 /** A member connects to the others within seconds of its start. */
 const startingMs = 30_000;
 
-export const peerConnectionsRule = defineRule(
-  'peer-connections',
-  'members',
-  ['peers-disconnected'],
-  judgePeerConnections,
-  { all: ['symptom', 'follows-restart'] },
-);
+export const peerConnectionsRule = defineRule({
+  id: 'peer-connections',
+  link: 'peers',
+  subject: 'members',
+  section: 'peers',
+  traits: ['symptom', 'follows-restart', 'endangers-restart'],
+  codes: {
+    'peers-disconnected': {
+      severities: ['warning'],
+      when: 'The metrics show no connection between two voting members.',
+      threshold: 'Both members have been running for 30 s.',
+    },
+  },
+  judge: judgePeerConnections,
+});
 
 /**
  * Lists the voters that have a leader and are not just starting. Another rule reports members without a leader, with

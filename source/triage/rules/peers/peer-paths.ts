@@ -41,14 +41,64 @@ type Code = (typeof codeByStep)[PathFault['step']];
 /** The faults that are on this host for certain come first, and those without a known cause last. */
 const steps = Object.keys(codeByStep);
 
-const codes = [...new Set(Object.values(codeByStep))];
-export const peerPathsRule = defineRule('peer-paths', 'members', codes, judgePeerPaths, {
-  all: ['about-path'],
-  'peer-certificate-refused': ['about-certificate', 'proven-by-answer'],
-  'peer-source-rejected': ['proven-by-answer'],
-  'peer-urls-outdated': ['proven-by-answer'],
-  'peer-dial-fails': ['follows-restart'],
-  'own-peer-port-closed': ['follows-restart'],
+export const peerPathsRule = defineRule({
+  id: 'peer-paths',
+  link: 'peers',
+  provesLink: true,
+  scope: 'local-member',
+  needsNoStatus: true,
+  subject: 'members',
+  section: 'peers',
+  traits: ['about-path', 'may-let-start'],
+  codes: {
+    'peer-urls-outdated': {
+      severities: ['warning', 'critical'],
+      when: "A member's listed peer URL does not fit it: the member answers at another address or scheme, the URL leads to another port, or it is a loopback URL.",
+      traits: ['proven-by-answer'],
+    },
+    'peer-name-unresolved': {
+      severities: ['warning', 'critical'],
+      when: 'This host cannot resolve a peer URL, or resolves it to another member.',
+    },
+    'peer-without-route': {
+      severities: ['warning', 'critical'],
+      when: 'This host has no route to a peer.',
+    },
+    'peer-port-blocked': {
+      severities: ['warning', 'critical'],
+      when: 'A peer port is silent or refuses connections, although the member runs or its host responds on another port. The finding names the client port too if it is blocked, and a rule of this host that blocks the calls.',
+    },
+    'peer-handshake-stalls': {
+      severities: ['warning', 'critical'],
+      when: 'Only small packets reach a peer, for example because the MTU is wrong.',
+    },
+    'peer-certificate-refused': {
+      severities: ['warning', 'critical'],
+      when: "One of two members refuses the other's peer certificate: its CA, dates, address, key usage or name.",
+      traits: ['about-certificate', 'proven-by-answer'],
+    },
+    'peer-source-rejected': {
+      severities: ['warning', 'critical'],
+      when: "A member closes a peer's connections after the handshake, because its certificate lacks their source address, as behind NAT.",
+      traits: ['proven-by-answer'],
+    },
+    'peer-of-other-cluster': {
+      severities: ['warning', 'critical'],
+      when: "Another cluster answers at a member's peer URL, and no client URL shows its data.",
+    },
+    'peer-dial-fails': {
+      severities: ['warning', 'critical'],
+      when: 'etcd cannot reach a peer although this host can, for example because etcd uses a proxy.',
+      traits: ['follows-restart'],
+    },
+    'own-peer-port-closed': {
+      severities: ['warning', 'critical'],
+      when: "Other members cannot connect to this member's peer port.",
+      threshold: 'Triage waits 4 s for a missing call.',
+      traits: ['follows-restart'],
+    },
+  },
+  judge: judgePeerPaths,
 });
 
 export function judgePeerPaths(evidence: ClusterEvidence): readonly Verdict<Code>[] {

@@ -18,8 +18,19 @@ import { adviseNearerLeader } from '../steps/advised-commands.js';
 
 type Path = Pick<SlowLink, 'names' | 'timeMs'> & Partial<Pick<PeerPath, 'source' | 'periodMs' | 'whyOver'>>;
 
-export const peerSpeedRule = defineRule('peer-speed', 'latency', ['slow-peer-network'], judgePeerSpeed, {
-  all: ['follows-shortage'],
+export const peerSpeedRule = defineRule({
+  id: 'peer-speed',
+  subject: 'latency',
+  section: 'speed',
+  traits: ['follows-shortage'],
+  codes: {
+    'slow-peer-network': {
+      severities: ['remark', 'warning'],
+      when: 'The network between two members is slow. If the leader is the distant member, the advice is to move the leadership.',
+      threshold: 'Remark: the median round trip exceeds 50 ms.<br>Warning: the p99 exceeds 205 ms.',
+    },
+  },
+  judge: judgePeerSpeed,
 });
 
 /** Judges the round trips between members: as they measure them, and as their linearizable reads show them. */

@@ -17,8 +17,20 @@ import type { Advice } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { buildSubject, defineRule, type Verdict } from '../rule.js';
 
-export const refusalsRule = defineRule('refusals', 'members', ['requests-refused'], judgeRefusals, {
-  all: ['blames-no-file'],
+export const refusalsRule = defineRule({
+  id: 'refusals',
+  subject: 'members',
+  section: 'speed',
+  traits: ['blames-no-file'],
+  codes: {
+    'requests-refused': {
+      severities: ['remark', 'warning'],
+      when: "etcd keeps [refusing a client's requests](#refused-requests). It is a warning only if the client is at fault: its token, password, permission, argument, revision or lease is wrong.",
+      threshold:
+        'Remark: the refusals continue for about 6 s.<br>Warning: they affect 5 % of the requests to one gRPC method.',
+    },
+  },
+  judge: judgeRefusals,
 });
 
 const shownMax = 3;

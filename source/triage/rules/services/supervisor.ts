@@ -8,7 +8,19 @@ import { describeCorrection } from '../start/correction.js';
 
 const subject = 'this host';
 
-export const supervisorRule = defineRule('supervisor', 'processes', ['supervisor-down'], judgeSupervisor);
+export const supervisorRule = defineRule({
+  id: 'supervisor',
+  link: 'host',
+  subject: 'processes',
+  section: 'host',
+  codes: {
+    'supervisor-down': {
+      severities: ['warning'],
+      when: 'The kubelet or the container runtime is stopped, frozen or unresponsive.',
+    },
+  },
+  judge: judgeSupervisor,
+});
 
 /** Judges the services that restart etcd. A container keeps running without them. */
 function judgeSupervisor(evidence: ClusterEvidence): readonly Verdict<'supervisor-down'>[] {

@@ -14,14 +14,33 @@ import {
 } from '../../evidence/split-brain/sides.js';
 import { buildTitle } from '../../evidence/title.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { buildSubject, defineRule, type Verdict } from '../rule.js';
+import { buildSubject, type Codes, defineRule, type Verdict } from '../rule.js';
 import { suggestRecover } from '../steps/advised-commands.js';
 import { saveSideCommand } from '../steps/save-side.js';
 
-const codes = ['second-cluster', 'second-cluster-without-data', 'members-in-other-cluster'] as const;
-type Code = (typeof codes)[number];
-export const splitBrainRule = defineRule('split-brain', 'members', codes, judgeSplitBrain, {
-  all: ['about-other-data', 'blames-no-file'],
+const codes = {
+  'second-cluster': {
+    severities: ['critical'],
+    when: "Present or former members run as a second cluster, and both clusters accept writes. If you log in with a password and without TLS, triage can miss the second cluster while this host's member is down.",
+  },
+  'second-cluster-without-data': {
+    severities: ['critical'],
+    when: 'The members run as two clusters, and one of these clusters has started without the data.',
+  },
+  'members-in-other-cluster': {
+    severities: ['warning', 'critical'],
+    when: 'Members run in another cluster. It is critical if that cluster has a quorum.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+export const splitBrainRule = defineRule({
+  id: 'split-brain',
+  link: 'membership',
+  subject: 'members',
+  section: 'peers',
+  traits: ['about-other-data', 'blames-no-file'],
+  codes,
+  judge: judgeSplitBrain,
 });
 
 /** Each side of a split brain is healthy by all other rules. */

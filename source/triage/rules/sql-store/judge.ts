@@ -13,25 +13,97 @@ import { backlogRevisions, describeSqlSize, nameStore } from '../../evidence/sql
 import { buildLastingTitle, buildTitle } from '../../evidence/title.js';
 import type { Severity } from '../../result/severity.js';
 import { describeFailures } from '../cluster/silent-members.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { showUsage } from '../steps/view-commands.js';
 
-const responseCodes = [
-  'sql-store-down',
-  'sql-endpoint-down',
-  'sql-database-unreadable',
-  'sql-no-writes',
-] as const;
-const diskCodes = ['sql-disk-almost-full', 'sql-inodes-exhausted', 'sql-no-space-for-copy'] as const;
-type ResponseVerdict = Verdict<(typeof responseCodes)[number]>;
+const responseCodes = {
+  'sql-store-down': {
+    severities: ['critical'],
+    when: 'kine does not respond.',
+  },
+  'sql-endpoint-down': {
+    severities: ['warning'],
+    when: 'One of several endpoints does not respond.',
+  },
+  'sql-database-unreadable': {
+    severities: ['critical'],
+    when: 'kine responds, but a request to count all keys fails.',
+  },
+  'sql-no-writes': {
+    severities: ['warning'],
+    when: 'kine serves reads, but Kubernetes has stopped writing to it.',
+    threshold: 'No Lease has been renewed for 45 s.',
+  },
+} satisfies Codes;
+const diskCodes = {
+  'sql-disk-almost-full': {
+    severities: ['critical'],
+    when: 'The disk of the SQLite database is almost full.',
+    threshold: 'Less than 128 MB is free.',
+  },
+  'sql-inodes-exhausted': {
+    severities: ['critical'],
+    when: 'The disk of the SQLite database has almost no free inodes.',
+    threshold: 'Fewer than 16 inodes are free.',
+  },
+  'sql-no-space-for-copy': {
+    severities: ['warning'],
+    when: 'The disk of the SQLite database has no room for a copy of the database.',
+  },
+} satisfies Codes;
+type ResponseVerdict = Verdict<keyof typeof responseCodes>;
 
 export const sqlStoreRules = [
-  defineRule('sql-store', 'store', responseCodes, (evidence: ClusterEvidence) => [judgeResponse(evidence)]),
-  defineRule('sql-disk', 'storage', diskCodes, judgeDisk),
-  defineRule('sql-compaction', 'store', ['sql-compaction-behind'], judgeCompaction),
-  defineRule('sql-size', 'storage', ['sql-database-large', 'sql-wal-large'], (evidence: ClusterEvidence) =>
-    [judgeSize(evidence), judgeWal(evidence)].filter((verdict) => verdict !== undefined),
-  ),
+  defineRule({
+    id: 'sql-store',
+    scope: 'sql-store',
+    subject: 'store',
+    section: 'kine',
+    codes: responseCodes,
+    judge: (evidence: ClusterEvidence) => [judgeResponse(evidence)],
+  }),
+  defineRule({
+    id: 'sql-disk',
+    scope: 'sql-store',
+    subject: 'storage',
+    section: 'kine',
+    codes: diskCodes,
+    judge: judgeDisk,
+  }),
+  defineRule({
+    id: 'sql-compaction',
+    scope: 'sql-store',
+    subject: 'store',
+    section: 'kine',
+    codes: {
+      'sql-compaction-behind': {
+        severities: ['warning'],
+        when: 'Compaction does not keep up with the writes.',
+        threshold: '10,000 uncompacted revisions are older than an hour.',
+      },
+    },
+    judge: judgeCompaction,
+  }),
+  defineRule({
+    id: 'sql-size',
+    scope: 'sql-store',
+    subject: 'storage',
+    section: 'kine',
+    codes: {
+      'sql-database-large': {
+        severities: ['warning'],
+        when: 'The database is large, and kine has no quota that would limit it.',
+        threshold: 'The database uses 2 GB.',
+      },
+      'sql-wal-large': {
+        severities: ['warning'],
+        when: "SQLite's `-wal` file is large.",
+        threshold: 'The file has reached 1 GB.',
+      },
+    },
+    judge: (evidence: ClusterEvidence) =>
+      [judgeSize(evidence), judgeWal(evidence)].filter((verdict) => verdict !== undefined),
+  }),
 ];
 
 function judgeResponse(evidence: ClusterEvidence): ResponseVerdict {
@@ -95,7 +167,7 @@ function judgeDatabase(evidence: ClusterEvidence): ResponseVerdict {
 
 const freeBytesMin = 128_000_000;
 
-function judgeDisk({ host }: ClusterEvidence): readonly Verdict<(typeof diskCodes)[number]>[] {
+function judgeDisk({ host }: ClusterEvidence): readonly Verdict<keyof typeof diskCodes>[] {
   const files = host?.sqlStore?.files;
   if (files?.known === false) {
     return [reportUnknown('database file and disk space', safeText(files.why.message))];
@@ -104,7 +176,7 @@ function judgeDisk({ host }: ClusterEvidence): readonly Verdict<(typeof diskCode
   if (files === undefined || disk === undefined) {
     return [];
   }
-  const report = (severity: Severity, code: (typeof diskCodes)[number], title: string) => ({
+  const report = (severity: Severity, code: keyof typeof diskCodes, title: string) => ({
     why: 'when the disk is full every write fails, and so does the compaction that would free space',
     evidence: `${byteSize(usableBytes(disk))} free for ${safeText(disk.directory)}`,
     next: 'enlarge the file system, or remove other files from it, such as logs and unused images. Never remove the -wal file of the database: it holds the newest writes',

@@ -3,8 +3,7 @@ import { isRepairCommand } from '../../../messages/typed-command.js';
 import type { StartCause } from '../../evidence/start/cause.js';
 import { prefixSteps } from '../advice.js';
 import type { CauseAdvice } from './cause-advice.js';
-import { adviseById } from './message-advice.js';
-import { adviseOnDetails } from './service-corrections.js';
+import { adviseById, adviseOnDetails } from './service-corrections.js';
 
 /**
  * Returns the correction of a cause. It is empty unless the cause `hasCorrection`.

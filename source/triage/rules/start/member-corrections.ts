@@ -4,6 +4,7 @@ import { message, setting } from '../../../messages/message.js';
 import { hostCommand, onExamined, onThisHost } from '../../../messages/typed-command.js';
 import type { ConfigurationDetails } from '../../evidence/configuration/details.js';
 import type { OwnCalls } from '../../evidence/peers/evidence.js';
+import { knownCauses } from '../../evidence/start/causes/catalogue.js';
 import type { MemberDetails } from '../../evidence/start/details.js';
 import type { Advice } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
@@ -12,7 +13,6 @@ import { shortageAdvice } from '../disk/disk-space.js';
 import { removalCommand } from '../steps/advised-commands.js';
 import { adviseMount } from '../steps/mounts.js';
 import type { CauseAdvice } from './cause-advice.js';
-import { messageAdvice } from './message-advice.js';
 
 export function adviseOnMember(
   details: MemberDetails | ConfigurationDetails,
@@ -74,7 +74,7 @@ export function adviseOnMember(
     case 'merged-members':
       return {
         next: [
-          messageAdvice['duplicate-name'],
+          knownCauses['duplicate-name'].correction,
           'etcd keeps the members of its first start. So on each host that used the old token and has no keys, stop etcd, move the directory "member" out of its data directory, and start etcd',
         ],
         isLastStep: true,

@@ -3,18 +3,25 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { replaceWithRepair } from '../../../etcd/distributions/steps/certificate-commands.js';
+import { endProgramCommand } from '../../../etcd/distributions/steps/pods.js';
 import type { RemedyStep } from '../../../etcd/distributions/steps/remedy-step.js';
 import { addDropIn, enableUnit, reloadUnits } from '../../../etcd/distributions/supervisors/unit.js';
 import { hostCommand, onExamined } from '../../../messages/typed-command.js';
 import type { StartCause } from '../../evidence/start/cause.js';
+import { knownCauses, lookUpCause } from '../../evidence/start/causes/catalogue.js';
 import type { CauseDetails, FrozenCgroup, ServiceDetails } from '../../evidence/start/details.js';
 import { addNote, buildStep, joinAdvice } from '../advice.js';
 import { renewKubelet } from '../steps/kubeadm-commands.js';
 import { type CauseAdvice, correctBy } from './cause-advice.js';
 import { adviseOnMember } from './member-corrections.js';
-import { adviseById, messageAdvice } from './message-advice.js';
 
 type Details<Kind extends ServiceDetails['kind']> = ServiceDetails & { readonly kind: Kind };
+
+/** The correction of a cause without details. */
+export const adviseById = ({ id }: StartCause): CauseAdvice =>
+  id === 'start-pending'
+    ? buildStep(knownCauses[id].correction, endProgramCommand('kube-apiserver'))
+    : { next: lookUpCause(id).correction ?? '' };
 
 /** Passes the details that are about no service on to `adviseOnMember`. */
 export function adviseOnDetails(
@@ -37,7 +44,10 @@ export function adviseOnDetails(
         ),
       );
     case 'start-limit':
-      return buildStep(messageAdvice['start-limit'], hostCommand('systemctl', 'reset-failed', details.unit));
+      return buildStep(
+        knownCauses['start-limit'].correction,
+        hostCommand('systemctl', 'reset-failed', details.unit),
+      );
     case 'working-directory':
       return adviseWorkingDirectory(details);
     case 'silent-runtime': {

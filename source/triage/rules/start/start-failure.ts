@@ -34,7 +34,6 @@ import {
 import { nameOwn } from '../../evidence/host/shared-host.js';
 import { listBrokenPaths, listBrokenVoterPaths } from '../../evidence/peers/broken-paths.js';
 import {
-  causeTraits,
   hasCauseTrait,
   hasCorrection,
   isFrozenOrBlocked,
@@ -48,17 +47,19 @@ import {
   type StartCause,
   type StartEvidence,
 } from '../../evidence/start/cause.js';
-import { type CauseId, causeIds } from '../../evidence/start/cause-ids.js';
+import { type CauseId, knownCauses, lookUpCause } from '../../evidence/start/causes/catalogue.js';
+import type { KnownCause } from '../../evidence/start/causes/known-cause.js';
 import { describeLog } from '../../evidence/start/last-lines.js';
 import { checkAgainstCluster } from '../../evidence/start/select-causes.js';
 import { canJoinByStart, listStartDoubts } from '../../evidence/start/start-doubt.js';
 import { buildTitle } from '../../evidence/title.js';
 import { type Advice, wholeCluster } from '../../result/finding.js';
-import { rankLink } from '../../result/links.js';
+import { type LinkId, rankLink } from '../../result/links.js';
+import type { Trait } from '../../result/traits.js';
 import { addNote, buildStep, joinAdvice } from '../advice.js';
 import { hasBadDates } from '../cluster/silent-members.js';
 import { findMountFault } from '../disk/mount-fault.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { cancelOldDowngrade, suggestRecover } from '../steps/advised-commands.js';
 import {
   commandsOf,
@@ -67,7 +68,6 @@ import {
   listWalMoveCommands,
 } from '../steps/member-commands.js';
 import { afterStop, findMemberToStop, triageAgain } from '../steps/stop-first.js';
-import { findCauseLink } from './cause-link.js';
 import { adviseOnCause, describeCorrection, includesStart } from './correction.js';
 import {
   describeImpact,
@@ -77,16 +77,30 @@ import {
   suggestWithoutQuorum,
 } from './down-member.js';
 
-export const startFailureRule = defineRule(
-  'start-failure',
-  'members',
-  causeIds,
-  (evidence: ClusterEvidence): readonly Verdict<CauseId>[] => [
+/** The rule has no `section`, because its causes have a page of their own. */
+const causeCodes = Object.fromEntries(
+  Object.entries<KnownCause & { readonly traits?: readonly Trait[] }>(knownCauses).map(
+    ([id, { title = '', when = title, traits = [] }]): [string, Codes[string]] => [
+      id,
+      { severities: ['warning', 'critical'], when, traits },
+    ],
+  ),
+) as Codes<CauseId>;
+
+const findCauseLink = ({ id }: StartCause): LinkId => lookUpCause(id).link ?? 'member';
+
+export const startFailureRule = defineRule({
+  id: 'start-failure',
+  link: 'member',
+  scope: 'local-member',
+  needsNoStatus: true,
+  subject: 'members',
+  codes: causeCodes,
+  judge: (evidence: ClusterEvidence): readonly Verdict<CauseId>[] => [
     ...judgeStartFailure(evidence),
     ...judgeUndoneRestore(evidence),
   ],
-  causeTraits,
-);
+});
 
 function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
   const start = findLocal(evidence)?.start;

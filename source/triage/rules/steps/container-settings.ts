@@ -16,7 +16,7 @@ import { findHostEtcd, hasSeveralLocal, listLocalViews } from '../../evidence/ho
 import { isOfCertificate } from '../../evidence/start/cause.js';
 import { type Finding, listSteps, wholeCluster } from '../../result/finding.js';
 import { addNote, mapAdvice } from '../advice.js';
-import { isLocalRule, listConcernedViews } from '../host/local-members.js';
+import { listConcernedViews } from '../host/local-members.js';
 
 /** Says where the settings of the finding's containers are, and replaces their restart. */
 export function adviseNewContainers<T extends Finding>(finding: T, view: ClusterEvidence): T {
@@ -24,7 +24,7 @@ export function adviseNewContainers<T extends Finding>(finding: T, view: Cluster
     return finding;
   }
   const views =
-    finding.subject === wholeCluster && !isLocalRule(finding.rule)
+    finding.subject === wholeCluster && finding.scope !== 'local-member'
       ? listLocalViews(view)
       : listConcernedViews(finding, view);
   const containers = views.flatMap((each) => findHostEtcd(each) ?? []).filter(hasFixedSettings);

@@ -5,7 +5,6 @@ import { describeRestart, withoutMemberList } from '../../evidence/cluster/resta
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import { thisHost } from '../../evidence/kubernetes/names.js';
 import { type Finding, isAbout, joinSteps, listSteps } from '../../result/finding.js';
-import { isLocalRule } from '../host/local-members.js';
 
 /**
  * Adds to the first step that restarts a member whether the quorum holds without that member now. Such a step has a
@@ -48,7 +47,7 @@ function listRestarted(
   if (
     names === undefined &&
     own !== undefined &&
-    (isLocalRule(finding.rule) || finding.subject === thisHost)
+    (finding.scope === 'local-member' || finding.subject === thisHost)
   ) {
     return [own];
   }

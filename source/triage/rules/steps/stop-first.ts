@@ -30,7 +30,6 @@ import {
 } from '../../evidence/start/cause.js';
 import { canJoinByStart, listStartDoubts } from '../../evidence/start/start-doubt.js';
 import { type Advice, type Finding, listSteps } from '../../result/finding.js';
-import type { RuleId } from '../../result/rule-id.js';
 import { isProblem } from '../../result/severity.js';
 import { hasTrait } from '../../result/traits.js';
 import { buildStep, joinAdvice } from '../advice.js';
@@ -93,9 +92,6 @@ function findParking(etcd: HostEtcd) {
   return manifest === undefined ? undefined : { manifest, parked: findParkingPath(manifest) };
 }
 
-/** Other rules whose steps change this host's files, settings or network. */
-const hostRules: readonly RuleId[] = ['disk-space', 'host-configuration', 'peer-paths'];
-
 /** True if a step of the finding may remove the reason why the member fails, or may restart the member. */
 function mayLetStart(finding: Finding, { causes }: DownMember): boolean {
   const { rule, severity, link, program, cause, next } = finding;
@@ -108,7 +104,7 @@ function mayLetStart(finding: Finding, { causes }: DownMember): boolean {
   return (
     link === 'host' ||
     program === 'etcd' ||
-    hostRules.includes(rule) ||
+    hasTrait(finding, 'may-let-start') ||
     hasTrait(finding, 'about-certificate')
   );
 }
@@ -119,11 +115,11 @@ function mayLetStart(finding: Finding, { causes }: DownMember): boolean {
  * @param findings in the order in which they are shown
  * @param isAfterEtcd true if the findings about etcd are shown before these findings
  */
-export function stopMemberFirst<Id extends RuleId>(
-  findings: readonly Finding<Id>[],
+export function stopMemberFirst(
+  findings: readonly Finding[],
   evidence: ClusterEvidence | undefined,
   isAfterEtcd = false,
-): readonly Finding<Id>[] {
+): readonly Finding[] {
   const down = evidence && findMemberToStop(evidence);
   if (evidence === undefined || down === undefined) {
     return findings.map((finding) => keepParked(finding, evidence));

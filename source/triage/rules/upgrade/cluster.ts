@@ -13,35 +13,56 @@ import {
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import { omitLeftOverMembers } from '../../evidence/membership/left-over-members.js';
 import { listResponding, type UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
-import { type EtcdRule, judgeCluster } from '../judge-etcd.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { hasTrait } from '../../result/traits.js';
+import { judgeCluster } from '../judge-etcd.js';
+import { type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { findPresentMinor } from './versions.js';
 
-const healthCodes = ['upgrade-cluster-unhealthy', 'upgrade-member-stopped'] as const;
-export const healthRule = defineRule('health', undefined, healthCodes, judgeHealth);
-export const authenticationRule = defineRule(
-  'authentication',
-  undefined,
-  ['upgrade-auth-enabled'],
-  judgeAuthentication,
-);
-export const otherHostsRule = defineRule('other-hosts', undefined, [], judgeOtherHosts);
-export const backupRule = defineRule('backup', undefined, ['upgrade-save-snapshot'], remindOfBackup);
+const healthCodes = {
+  'upgrade-cluster-unhealthy': {
+    severities: ['warning', 'critical'],
+    when: "Triage has a critical finding, or a warning about the quorum, leader, members, lag or disk space. Such a warning becomes critical if a voting member is down, and stopping this host's member would end the quorum.",
+  },
+  'upgrade-member-stopped': {
+    severities: ['remark'],
+    when: 'The only member does not respond, so only its files were checked.',
+  },
+} satisfies Codes;
+export const healthRule = defineRule({
+  id: 'health',
+  section: 'upgrade',
+  codes: healthCodes,
+  judge: judgeHealth,
+});
+export const authenticationRule = defineRule({
+  id: 'authentication',
+  section: 'upgrade',
+  codes: {
+    'upgrade-auth-enabled': {
+      severities: ['warning'],
+      when: 'Authentication is enabled, which rules out a rolling upgrade from 3.4 to 3.5.',
+    },
+  },
+  judge: judgeAuthentication,
+});
+export const otherHostsRule = defineRule({
+  id: 'other-hosts',
+  codes: {},
+  judge: judgeOtherHosts,
+});
+export const backupRule = defineRule({
+  id: 'backup',
+  section: 'upgrade',
+  codes: {
+    'upgrade-save-snapshot': {
+      severities: ['remark'],
+      when: 'The cluster still runs the older version, so you can save a snapshot for it.',
+    },
+  },
+  judge: remindOfBackup,
+});
 
-/** The triage rules whose warnings matter when members restart. Every critical finding matters. */
-const restartRules: readonly EtcdRule[] = [
-  'quorum',
-  'leader',
-  'leader-stability',
-  'member-answers',
-  'member-errors',
-  'peer-connections',
-  'raft-lag',
-  'apply-lag',
-  'disk-space',
-];
-
-function judgeHealth({ cluster, data }: UpgradeEvidence): readonly Verdict<(typeof healthCodes)[number]>[] {
+function judgeHealth({ cluster, data }: UpgradeEvidence): readonly Verdict<keyof typeof healthCodes>[] {
   if (!cluster.known || findRespondingMembers(cluster.value).length === 0) {
     const reason = cluster.known ? 'no member responds' : safeText(cluster.why.message);
     const why =
@@ -51,9 +72,10 @@ function judgeHealth({ cluster, data }: UpgradeEvidence): readonly Verdict<(type
       : [reportUnknown('the health of the cluster', reason, 'start the members, then check again')];
   }
   const problems = judgeCluster(cluster.value).filter(
-    ({ rule, severity }) =>
-      rule !== 'versions' &&
-      (severity === 'critical' || (severity === 'warning' && restartRules.includes(rule))),
+    (finding) =>
+      finding.rule !== 'versions' &&
+      (finding.severity === 'critical' ||
+        (finding.severity === 'warning' && hasTrait(finding, 'endangers-restart'))),
   );
   if (problems.length === 0) {
     return [reportOk('a healthy cluster')];

@@ -14,13 +14,27 @@ import { parseCommandLine } from '../../evidence/configuration/command-line.js';
 import type { ConfiguredMember } from '../../evidence/configuration/member.js';
 import type { Target, UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
 import { wholeCluster } from '../../result/finding.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { findPresentMinor } from './versions.js';
 
-const codes = ['upgrade-setting-refused', 'upgrade-setting-ignored'] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'upgrade-setting-refused': {
+    severities: ['critical'],
+    when: "VERSION does not start with one of this host's flags or values.",
+  },
+  'upgrade-setting-ignored': {
+    severities: ['warning'],
+    when: 'VERSION ignores an `ETCD_*` variable, or a key of `--config-file`.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const flagsRule = defineRule('flags', undefined, codes, judgeFlags);
+export const flagsRule = defineRule({
+  id: 'flags',
+  section: 'upgrade',
+  codes,
+  judge: judgeFlags,
+});
 
 interface Setting {
   readonly name: string;

@@ -2,7 +2,7 @@ import { findValue } from '../../../host/probe-result.js';
 import type { UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
 import type { Finding } from '../../result/finding.js';
 import { findWorstSeverity, type Severity, sortWorstFirst } from '../../result/severity.js';
-import { type CodeOf, runRule } from '../rule.js';
+import { runRule } from '../rule.js';
 import { addRestartNote } from '../steps/restart-note.js';
 import { authenticationRule, backupRule, healthRule, otherHostsRule } from './cluster.js';
 import { flagsRule } from './flags.js';
@@ -24,28 +24,24 @@ export const upgradeRules = [
 ];
 
 declare module '../../result/finding.js' {
-  interface CodeLists {
-    readonly upgrade: CodeOf<typeof upgradeRules>;
+  interface RuleLists {
+    readonly upgrade: typeof upgradeRules;
   }
 }
 
-type UpgradeRule = (typeof upgradeRules)[number]['id'];
-
 /** Returns the findings, worst first. A critical one stops the new version, or the cluster during the upgrade. */
-export function judgeUpgrade(evidence: UpgradeEvidence): readonly Finding<UpgradeRule>[] {
-  return sortWorstFirst(
-    upgradeRules.flatMap((rule) => runRule<UpgradeEvidence, UpgradeRule>(rule, evidence)),
-  ).map((finding) => addRestartNote(finding, findValue(evidence.cluster)));
+export function judgeUpgrade(evidence: UpgradeEvidence): readonly Finding[] {
+  return sortWorstFirst(upgradeRules.flatMap((rule) => runRule(rule, evidence))).map((finding) =>
+    addRestartNote(finding, findValue(evidence.cluster)),
+  );
 }
 
 /**
  * Returns the overall result. It is `unknown` if any rule could not be judged and nothing is critical. The rule
  * `other-hosts` does not count, because one run never sees the files of other hosts.
  */
-export function findUpgradeVerdict(findings: readonly Finding<UpgradeRule>[]): Severity {
-  const essential: readonly UpgradeRule[] = upgradeRules
-    .map(({ id }) => id)
-    .filter((id) => id !== 'other-hosts');
+export function findUpgradeVerdict(findings: readonly Finding[]): Severity {
+  const essential: readonly string[] = upgradeRules.map(({ id }) => id).filter((id) => id !== 'other-hosts');
   // A warning would imply that the upgrade works, which is not known while a check is missing.
   const verdict = findWorstSeverity(findings, essential);
   const isIncomplete = findings.some(

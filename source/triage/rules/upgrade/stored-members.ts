@@ -7,13 +7,31 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { compareMembers } from '../../../host/member-data/member-data.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import type { UpgradeData, UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { findPresentMinor } from './versions.js';
 
-const codes = ['upgrade-left-over-members', 'upgrade-members-missing', 'upgrade-promotion-missing'] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'upgrade-left-over-members': {
+    severities: ['critical'],
+    when: 'The database still has removed members.',
+  },
+  'upgrade-members-missing': {
+    severities: ['critical'],
+    when: 'The database lacks a member that Raft has.',
+  },
+  'upgrade-promotion-missing': {
+    severities: ['warning', 'critical'],
+    when: 'The database lists a voting member as a learner. It is critical if etcd 3.6 would find more than one learner, because it then exits.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const storedMembersRule = defineRule('stored-members', undefined, codes, judgeStoredMembers);
+export const storedMembersRule = defineRule({
+  id: 'stored-members',
+  section: 'upgrade',
+  codes,
+  judge: judgeStoredMembers,
+});
 
 const repair = ['run every member on 3.5.26 or later, which repairs the database at start-up', 'check again'];
 

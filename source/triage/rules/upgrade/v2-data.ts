@@ -7,13 +7,27 @@ import { markRestart, message, setting } from '../../../messages/message.js';
 import { shellCommand } from '../../../messages/typed-command.js';
 import type { UpgradeData, UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
 import { addNote, placeAdvice } from '../advice.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { findPresentMinor } from './versions.js';
 
-const codes = ['upgrade-v2-data', 'upgrade-v2-requests'] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'upgrade-v2-data': {
+    severities: ['warning', 'critical'],
+    when: 'The newest Raft snapshot has v2 keys, users or roles. It is a warning if `--v2-deprecation=write-only-skip-check` is set, and VERSION supports that value.',
+  },
+  'upgrade-v2-requests': {
+    severities: ['critical'],
+    when: 'The WAL has v2 requests after the newest Raft snapshot.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const v2DataRule = defineRule('v2-data', undefined, codes, judgeV2Data);
+export const v2DataRule = defineRule({
+  id: 'v2-data',
+  section: 'upgrade',
+  codes,
+  judge: judgeV2Data,
+});
 
 const keysShown = 3;
 /** The first release of 3.6 with `--v2-deprecation=write-only-skip-check`. */

@@ -8,27 +8,58 @@ import { findDefects, findFixedVersion } from '../../evidence/cluster/defects.js
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { listResponding, type UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
 import { patchBeforeUpgrade } from '../cluster/versions.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
-const codes = [
-  'upgrade-target-older',
-  'upgrade-skips-version',
-  'upgrade-during-downgrade',
-  'upgrade-previous-unfinished',
-  'upgrade-in-progress',
-] as const;
-type Code = (typeof codes)[number];
-const patchCodes = ['upgrade-patch-required', 'upgrade-target-has-bugs'] as const;
-type PatchCode = (typeof patchCodes)[number];
+const codes = {
+  'upgrade-target-older': {
+    severities: ['critical'],
+    when: 'A member runs a newer minor version than VERSION.',
+  },
+  'upgrade-skips-version': {
+    severities: ['critical'],
+    when: 'The upgrade would skip a minor version.',
+    threshold: 'VERSION is more than one minor version ahead of the oldest member.',
+  },
+  'upgrade-during-downgrade': {
+    severities: ['critical'],
+    when: 'A downgrade is in progress.',
+  },
+  'upgrade-previous-unfinished': {
+    severities: ['critical'],
+    when: 'The database still has the cluster version from before the previous upgrade.',
+  },
+  'upgrade-in-progress': {
+    severities: ['warning'],
+    when: 'Some members already run the new minor version.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+const patchCodes = {
+  'upgrade-patch-required': {
+    severities: ['warning'],
+    when: 'A member does not have the patch release that the upgrade requires.',
+    threshold: 'etcd 3.6 requires 3.5.32, and etcd 3.7 requires 3.6.11.',
+  },
+  'upgrade-target-has-bugs': {
+    severities: ['warning'],
+    when: 'VERSION has known bugs that can corrupt data.',
+  },
+} satisfies Codes;
+type PatchCode = keyof typeof patchCodes;
 
-export const versionStepRule = defineRule('version-step', undefined, codes, judgeVersionStep);
-export const patchReleaseRule = defineRule(
-  'patch-release',
-  undefined,
-  patchCodes,
-  (evidence: UpgradeEvidence) =>
+export const versionStepRule = defineRule({
+  id: 'version-step',
+  section: 'upgrade',
+  codes,
+  judge: judgeVersionStep,
+});
+export const patchReleaseRule = defineRule({
+  id: 'patch-release',
+  section: 'upgrade',
+  codes: patchCodes,
+  judge: (evidence: UpgradeEvidence) =>
     [judgePresentPatch(evidence), judgeTargetPatch(evidence)].filter((verdict) => verdict !== undefined),
-);
+});
 
 interface Release {
   readonly name: string;

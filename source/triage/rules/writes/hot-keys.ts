@@ -22,12 +22,31 @@ import {
   type RecentWrites,
 } from '../../evidence/writes/evidence.js';
 import { measureUsedBytes } from '../../evidence/writes/lease-space.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
+import { type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { showLargestKeys } from '../steps/view-commands.js';
 
-const codes = ['fighting-writers', 'hot-key'] as const;
-type Code = (typeof codes)[number];
-export const hotKeysRule = defineRule('hot-keys', 'storage', codes, judgeHotKeys);
+const codes = {
+  'fighting-writers': {
+    severities: ['remark', 'warning'],
+    when: "A field keeps alternating between two values, usually because two writers undo each other's changes.",
+    threshold:
+      'Remark: the field has alternated 6 times.<br>Warning: the key is also written every 2 s, and was written in the last 15 s.',
+  },
+  'hot-key': {
+    severities: ['remark', 'warning'],
+    when: 'One key is rewritten very often.',
+    threshold:
+      'Remark: the key is written once per second.<br>Warning: in addition, its values have 1 kB each, and either they add up to 500 kB per second, or its old revisions take both 10 MB and half of the database.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+export const hotKeysRule = defineRule({
+  id: 'hot-keys',
+  subject: 'storage',
+  section: 'speed',
+  codes,
+  judge: judgeHotKeys,
+});
 
 /** Writes a second. Leader election renews its record every two seconds. */
 const hotRate = 1;

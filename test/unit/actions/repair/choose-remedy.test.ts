@@ -9,9 +9,8 @@ import { explainUnconfirmed } from '../../../../source/actions/repair/repair-pla
 import type { Installation } from '../../../../source/etcd/distributions/installation.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { hostCommand } from '../../../../source/messages/typed-command.js';
-import type { Finding, FindingCode } from '../../../../source/triage/result/finding.js';
+import type { Finding, FindingCode, RuleId } from '../../../../source/triage/result/finding.js';
 import type { LinkId } from '../../../../source/triage/result/links.js';
-import type { RuleId } from '../../../../source/triage/result/rule-id.js';
 import { toFinding } from '../../../../source/triage/rules/rule.js';
 import { clusterOf, hostOf, membersOf } from '../../../support/triage/cluster-evidence.js';
 

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { findServiceRemedy } from '../../../../source/actions/repair/remedies/services.js';
 import type { RemedyContext } from '../../../../source/actions/repair/remedy.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import type { CauseId } from '../../../../source/triage/evidence/start/cause-ids.js';
+import type { CauseId } from '../../../../source/triage/evidence/start/causes/catalogue.js';
 import {
   allDown,
   causeOf,

@@ -5,7 +5,7 @@ import { WaitFailure, waitUntil } from '../../../../source/actions/repair/run-st
 import { findWaitObstacle, type WaitEvidence } from '../../../../source/actions/repair/wait-obstacle.js';
 import type { LogCause } from '../../../../source/triage/evidence/kubernetes/evidence.js';
 import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
-import type { CauseId } from '../../../../source/triage/evidence/start/cause-ids.js';
+import type { CauseId } from '../../../../source/triage/evidence/start/causes/catalogue.js';
 import { masterOf } from '../../../support/repair/diagnoses.js';
 import { withLocal } from '../../../support/triage/local.js';
 import { aloneAndDown, withStartCause } from '../../../support/triage/start-causes.js';

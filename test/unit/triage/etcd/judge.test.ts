@@ -6,10 +6,11 @@ import { commandText } from '../../../../source/messages/command-text.js';
 import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import { addHostQuota } from '../../../../source/triage/evidence/host/own-member.js';
+import type { RuleId } from '../../../../source/triage/result/finding.js';
 import { type Finding, isRemark, joinUnknown } from '../../../../source/triage/result/finding.js';
 import { triageExitCode } from '../../../../source/triage/result/outcome.js';
 import { countFindings, type Severity, worstSeverity } from '../../../../source/triage/result/severity.js';
-import { type EtcdRule, judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import {
   calmHistory,
   clusterId,
@@ -26,14 +27,14 @@ import {
 import { withLocal } from '../../../support/triage/local.js';
 import { stepsText } from '../../../support/triage/steps-text.js';
 
-function findingsOf(evidence: ClusterEvidence, rule: EtcdRule): readonly Finding[] {
+function findingsOf(evidence: ClusterEvidence, rule: RuleId): readonly Finding[] {
   return judgeCluster(evidence).filter((finding) => finding.rule === rule);
 }
 
 const typed = (finding: Finding | undefined): readonly string[] =>
   (finding?.commands ?? []).map((command) => commandText(command, noCommandFlags));
 
-function severitiesOf(evidence: ClusterEvidence, rule: EtcdRule): readonly Severity[] {
+function severitiesOf(evidence: ClusterEvidence, rule: RuleId): readonly Severity[] {
   return findingsOf(evidence, rule).map(({ severity }) => severity);
 }
 

@@ -3,8 +3,9 @@ import { test } from 'node:test';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { extendHistory } from '../../../../source/triage/evidence/cluster/history.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import type { RuleId } from '../../../../source/triage/result/finding.js';
 import { triageExitCode } from '../../../../source/triage/result/outcome.js';
-import { type EtcdRule, judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import type { Durations, ExamplePage } from '../../../support/etcd/example-page.js';
 import {
   calmHistory,
@@ -22,14 +23,14 @@ import { stepsText } from '../../../support/triage/steps-text.js';
 
 const minuteMs = 60_000;
 
-function judged(evidence: ClusterEvidence, rule: EtcdRule): readonly (readonly [string, string])[] {
+function judged(evidence: ClusterEvidence, rule: RuleId): readonly (readonly [string, string])[] {
   return judgeCluster(evidence)
     .filter((finding) => finding.rule === rule)
     .map(({ severity, title }) => [severity, title]);
 }
 
 /** The severity of the rule for a cluster in which m3 is like this, and the others are healthy. */
-const severityWith = (member: MemberEvidence, rule: EtcdRule): string | undefined =>
+const severityWith = (member: MemberEvidence, rule: RuleId): string | undefined =>
   judged(clusterOf([withMetrics(1), withMetrics(2), member]), rule)[0]?.[0];
 
 test('healthy members with metrics: nothing to report, exit code 0', () => {
@@ -185,7 +186,7 @@ test('connections: two readings have to lack one, and only voters that respond c
 });
 
 test('open files, memory and failed writes', () => {
-  const valued = (values: ExamplePage['values'], rule: EtcdRule) =>
+  const valued = (values: ExamplePage['values'], rule: RuleId) =>
     severityWith(withMetrics(3, { values }, { ms: 2 * minuteMs }), rule);
   assert.equal(valued({ process_open_fds: 700, process_max_fds: 1_000 }, 'open-files'), 'ok');
   assert.equal(valued({ process_open_fds: 810, process_max_fds: 1_000 }, 'open-files'), 'warning');

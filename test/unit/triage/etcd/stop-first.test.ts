@@ -11,13 +11,13 @@ import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster
 import type { StaticPodEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
 import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
 import { buildCause, hasCorrection } from '../../../../source/triage/evidence/start/cause.js';
-import { fatalMessages } from '../../../../source/triage/evidence/start/messages/etcd.js';
+import { fatalMessages } from '../../../../source/triage/evidence/start/causes/etcd.js';
 import {
   kernelMessages,
   kubeletMessages,
   podMessages,
   systemdMessages,
-} from '../../../../source/triage/evidence/start/messages/host.js';
+} from '../../../../source/triage/evidence/start/causes/host.js';
 import type { Finding } from '../../../../source/triage/result/finding.js';
 import { listAdviceItems } from '../../../../source/triage/result/finding-details.js';
 import { addChange } from '../../../../source/triage/rules/changes/finding-text.js';

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import type { Finding } from '../../../../source/triage/result/finding.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
-import type { KubernetesFinding } from '../../../../source/triage/rules/kubernetes/judge.js';
 import { judgeKubernetes, kubernetesExitCode } from '../../../../source/triage/rules/kubernetes/judge.js';
 import { exampleFaults, masterFiles, stoppedKubernetes } from '../../../support/kubernetes/example-faults.js';
 import {
@@ -35,7 +35,7 @@ import {
 } from '../../../support/kubernetes/objects.js';
 import { stepsText } from '../../../support/triage/steps-text.js';
 
-const problemsOf = async (kubernetes: FakeKubernetes, atMs = nowMs): Promise<readonly KubernetesFinding[]> =>
+const problemsOf = async (kubernetes: FakeKubernetes, atMs = nowMs): Promise<readonly Finding[]> =>
   (await judgeFake(kubernetes, atMs)).filter(({ severity }) => severity !== 'ok');
 
 const codesOf = async (kubernetes: FakeKubernetes, atMs?: number): Promise<readonly string[]> =>

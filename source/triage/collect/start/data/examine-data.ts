@@ -20,7 +20,7 @@ import { findOldWal } from '../../../../host/member-data/old-wal.js';
 import { findSecondWal } from '../../../../host/member-data/second-wal.js';
 import { chainFacts, mapObservations } from '../../../evidence/facts.js';
 import { type Examination, needsReplacementData, type StartCause } from '../../../evidence/start/cause.js';
-import type { CauseId } from '../../../evidence/start/cause-ids.js';
+import type { CauseId } from '../../../evidence/start/causes/catalogue.js';
 import {
   type DataScans,
   findDataCauses,

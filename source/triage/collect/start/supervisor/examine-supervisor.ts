@@ -11,7 +11,7 @@ import {
   findCause,
   type StartCause,
 } from '../../../evidence/start/cause.js';
-import { systemdMessages } from '../../../evidence/start/messages/host.js';
+import { systemdMessages } from '../../../evidence/start/causes/host.js';
 import { findOomKill } from '../../logs/kernel-log.js';
 import type { SupervisorContext } from './context.js';
 import { examineKubelet } from './kubelet.js';

@@ -15,9 +15,9 @@ import { isUnitDisabled, readUnitActivity } from '../../../../host/units.js';
 import { citeLine } from '../../../evidence/facts.js';
 import type { Services } from '../../../evidence/host/evidence.js';
 import { type Examination, findCause, type StartCause } from '../../../evidence/start/cause.js';
-import { fatalMessages, waitingMessages } from '../../../evidence/start/messages/etcd.js';
-import { kubeletMessages } from '../../../evidence/start/messages/host.js';
-import { matchesMessage } from '../../../evidence/start/messages/message.js';
+import { fatalMessages, waitingMessages } from '../../../evidence/start/causes/etcd.js';
+import { kubeletMessages } from '../../../evidence/start/causes/host.js';
+import { matchesMessage } from '../../../evidence/start/causes/known-cause.js';
 import { checkWitnesses, type FactChecks, type ServiceFact } from '../../../evidence/start/witness.js';
 import { findFrozenService } from '../../services/frozen-processes.js';
 import {

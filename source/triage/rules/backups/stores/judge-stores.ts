@@ -8,7 +8,7 @@ import type { StoreEvidence } from '../../../evidence/backups/stores.js';
 import type { ClusterEvidence } from '../../../evidence/cluster/evidence.js';
 import { formatFacts, listFacts } from '../../../evidence/facts.js';
 import { findLocal } from '../../../evidence/host/own-member.js';
-import { defineRule, reportUnknown, type Verdict } from '../../rule.js';
+import { type Codes, defineRule, reportUnknown, type Verdict } from '../../rule.js';
 import { judgeControlFiles, judgeLoggedLosses } from './control-files.js';
 import { judgeLifecycle } from './lifecycle.js';
 import { judgeUploads, uploadCodes } from './uploads.js';
@@ -16,17 +16,42 @@ import { judgeUploads, uploadCodes } from './uploads.js';
 /** While a store is still being read, its previous result is used up to this age. */
 const standInMs = hourMs;
 
-const codes = [
+const codes = {
   ...uploadCodes,
-  'store-unusable',
-  'kops-marker-missing',
-  'kops-marker-empty',
-  'kops-spec-missing',
-  'lifecycle-rule-on-control-files',
-  'lifecycle-rule-on-backups',
-] as const;
-type Code = (typeof codes)[number];
-export const backupStoreRule = defineRule('backup-store', 'storage', codes, judgeStores);
+  'store-unusable': {
+    severities: ['warning'],
+    when: 'An error prevents uploads to the store.',
+  },
+  'kops-marker-missing': {
+    severities: ['warning', 'critical'],
+    when: "etcd-manager's `control/etcd-cluster-created` is missing. It is critical if `control/etcd-cluster-spec` still exists, because etcd-manager can then start an empty cluster at any moment.",
+  },
+  'kops-marker-empty': {
+    severities: ['warning'],
+    when: "etcd-manager's `control/etcd-cluster-created` is empty.",
+  },
+  'kops-spec-missing': {
+    severities: ['warning'],
+    when: "etcd-manager's `control/etcd-cluster-spec` is missing.",
+  },
+  'lifecycle-rule-on-control-files': {
+    severities: ['warning'],
+    when: "A lifecycle rule removes or archives etcd-manager's control files.",
+  },
+  'lifecycle-rule-on-backups': {
+    severities: ['warning'],
+    when: 'A lifecycle rule may remove or archive the newest backup before the next backup arrives.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
+export const backupStoreRule = defineRule({
+  id: 'backup-store',
+  needsNoStatus: true,
+  subject: 'storage',
+  section: 'backups',
+  codes,
+  judge: judgeStores,
+});
 
 /**
  * Judges the stores off this host. A store that cannot be read now is unknown. The problems of its last

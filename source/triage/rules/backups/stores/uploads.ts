@@ -15,17 +15,34 @@ import type { BackupDirectory, ClusterEvidence } from '../../../evidence/cluster
 import type { Facts } from '../../../evidence/facts.js';
 import { findHostEtcd } from '../../../evidence/host/own-member.js';
 import type { Advice } from '../../../result/finding.js';
-import { reportOk, reportUnknown, type Verdict } from '../../rule.js';
+import { type Codes, reportOk, reportUnknown, type Verdict } from '../../rule.js';
 import { saveCommand } from '../backups.js';
 
-export const uploadCodes = [
-  'upload-damaged',
-  'deltas-unusable',
-  'upload-missing',
-  'store-empty',
-  'upload-too-old',
-] as const;
-type Code = (typeof uploadCodes)[number];
+export const uploadCodes = {
+  'upload-damaged': {
+    severities: ['warning'],
+    when: 'The last upload is not a usable backup.',
+  },
+  'deltas-unusable': {
+    severities: ['warning'],
+    when: 'The newest deltas of etcd-backup-restore cannot be restored.',
+  },
+  'upload-missing': {
+    severities: ['warning'],
+    when: 'A local backup has not arrived in the store.',
+    threshold: 'The upload is more than 15 minutes overdue.',
+  },
+  'store-empty': {
+    severities: ['warning'],
+    when: 'The store has no backup of this cluster.',
+  },
+  'upload-too-old': {
+    severities: ['warning'],
+    when: 'The newest backup in the store is too old.',
+    threshold: 'The limits of `backup-too-old` apply.',
+  },
+} satisfies Codes;
+type Code = keyof typeof uploadCodes;
 
 type Store = Pick<StoreEvidence, 'name' | 'uploader' | 'isMain'>;
 

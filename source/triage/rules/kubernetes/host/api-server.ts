@@ -28,7 +28,7 @@ import { listLiveKinds } from '../../../evidence/kubernetes/storage.js';
 import { buildTitle, type Title } from '../../../evidence/title.js';
 import { type Advice, joinSteps } from '../../../result/finding.js';
 import type { Trait } from '../../../result/traits.js';
-import type { KubernetesVerdict } from '../../rule.js';
+import type { Codes, KubernetesVerdict } from '../../rule.js';
 import { adviseFirewall } from '../../steps/firewall-advice.js';
 import { showKubelet, showProgram } from '../../steps/host-commands.js';
 import { showDamaged, showMembers } from '../../steps/view-commands.js';
@@ -43,21 +43,62 @@ import { addRestart, adviseOnEnd, describeUnit } from './units.js';
 
 const program = 'kube-apiserver';
 
-export const hostApiServerCodes = [
-  'api-server-unhealthy',
-  'api-server-bad-flag',
-  'api-server-cannot-listen',
-  'api-server-bad-encryption-config',
-  'api-server-cannot-read-file',
-  'api-server-cannot-decrypt',
-  'api-server-kms-failing',
-  'api-server-kms-not-mounted',
-  'api-server-etcd-tls',
-  'api-server-etcd-unreachable',
-  'api-server-unreadable-objects',
-  'api-server-cannot-list',
-] as const;
-type Code = (typeof hostApiServerCodes)[number];
+export const hostApiServerCodes = {
+  'api-server-unhealthy': {
+    severities: ['warning', 'critical'],
+    when: "This host's API server fails `/readyz` or keeps restarting, and none of the following causes applies.",
+    traits: ['symptom', 'follows-restart'],
+  },
+  'api-server-bad-flag': {
+    severities: ['warning', 'critical'],
+    when: "This host's API server rejects a flag.",
+  },
+  'api-server-cannot-listen': {
+    severities: ['warning', 'critical'],
+    when: "This host's API server cannot listen on its port.",
+    traits: ['follows-restart'],
+  },
+  'api-server-bad-encryption-config': {
+    severities: ['warning', 'critical'],
+    when: "This host's API server cannot load its encryption configuration.",
+  },
+  'api-server-cannot-read-file': {
+    severities: ['warning', 'critical'],
+    when: "This host's API server cannot read a file.",
+    traits: ['symptom', 'about-credentials'],
+  },
+  'api-server-cannot-decrypt': {
+    severities: ['warning', 'critical'],
+    when: "This host's API server cannot decrypt stored objects.",
+  },
+  'api-server-kms-failing': {
+    severities: ['warning', 'critical'],
+    when: "The KMS plugin of this host's API server fails.",
+  },
+  'api-server-kms-not-mounted': {
+    severities: ['warning', 'critical'],
+    when: "The socket of the KMS plugin is not mounted into the pod of this host's API server.",
+  },
+  'api-server-etcd-tls': {
+    severities: ['warning', 'critical'],
+    when: "The TLS handshake between this host's API server and etcd fails.",
+    traits: ['about-tls', 'about-credentials'],
+  },
+  'api-server-etcd-unreachable': {
+    severities: ['warning', 'critical'],
+    when: "This host's API server cannot reach its main etcd, or an etcd that `--etcd-servers-overrides` names.",
+    traits: ['follows-restart'],
+  },
+  'api-server-unreadable-objects': {
+    severities: ['warning', 'critical'],
+    when: "This host's API server is not ready, because it cannot list stored objects.",
+  },
+  'api-server-cannot-list': {
+    severities: ['warning'],
+    when: "This host's API server is ready, but it keeps logging that it cannot list the objects of a kind.",
+  },
+} satisfies Codes;
+type Code = keyof typeof hostApiServerCodes;
 
 interface FaultAdvice {
   readonly code: Code;

@@ -21,21 +21,38 @@ import {
   remarkOnUnused,
   suggestRenewal,
 } from '../../configuration/certificate-dates.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../rule.js';
+import { type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../../rule.js';
 import { renewAuthorities, renewKubelet } from '../../steps/kubeadm-commands.js';
 
-const codes = [
-  'kube-certificate-expired',
-  'kube-certificate-expiring',
-  'kube-certificate-not-yet-valid',
-] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'kube-certificate-expired': {
+    severities: ['warning', 'critical'],
+    when: "A certificate that Kubernetes uses has expired. For an administrator's certificate, it is only a warning.",
+    traits: validityTraits.expired,
+  },
+  'kube-certificate-expiring': {
+    severities: ['warning', 'critical'],
+    when: "A certificate of Kubernetes expires soon. For an administrator's certificate, it is only a warning.",
+    threshold: 'The limits of [`certificate-file-expiring`](#certificate-file-expiring) apply.',
+    traits: validityTraits.expiring,
+  },
+  'kube-certificate-not-yet-valid': {
+    severities: ['warning', 'critical'],
+    when: "A certificate of Kubernetes is not valid yet. For an administrator's certificate, it is only a warning.",
+    traits: validityTraits.early,
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const hostCertificatesRule = defineRule('host-certificates', 'TLS', codes, judgeHostCertificates, {
-  all: ['independent', 'follows-certificate', 'follows-clock', 'blames-no-file'],
-  'kube-certificate-expiring': validityTraits.expiring,
-  'kube-certificate-expired': validityTraits.expired,
-  'kube-certificate-not-yet-valid': validityTraits.early,
+export const hostCertificatesRule = defineRule({
+  id: 'host-certificates',
+  link: 'api-server',
+  scope: 'host',
+  subject: 'TLS',
+  section: 'master',
+  traits: ['independent', 'follows-certificate', 'follows-clock', 'blames-no-file'],
+  codes,
+  judge: judgeHostCertificates,
 });
 
 /** Judges the certificates of the control plane and the kubelet in this host's files. */

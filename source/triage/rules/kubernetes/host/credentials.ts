@@ -8,25 +8,48 @@ import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
 import { listOverdueWork } from '../../../evidence/kubernetes/overdue-work.js';
 import { isControllerSilent } from '../../../evidence/kubernetes/silent-controllers.js';
 import { joinSteps } from '../../../result/finding.js';
-import { defineRule, type KubernetesVerdict, reportOk, type Verdict } from '../../rule.js';
+import { type Codes, defineRule, type KubernetesVerdict, reportOk, type Verdict } from '../../rule.js';
 import { rewriteKubeconfig } from '../../steps/kubeadm-commands.js';
 import { explainKubeconfig, type KubeconfigFault, listRejectionTraits } from './kubeconfigs.js';
 
-const codes = [
-  'key-file-unusable',
-  'key-files-mismatch',
-  'kubeconfig-broken',
-  'component-kubeconfig-broken',
-  'admin-not-authorized',
-] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'key-file-unusable': {
+    severities: ['warning', 'critical'],
+    when: 'A key or certificate that a manifest names cannot be loaded.',
+    traits: ['about-credentials'],
+  },
+  'key-files-mismatch': {
+    severities: ['warning', 'critical'],
+    when: 'A key does not match its certificate, or a certificate does not match its CA.',
+    traits: ['about-credentials'],
+  },
+  'kubeconfig-broken': {
+    severities: ['warning'],
+    when: '`admin.conf` or your own kubeconfig does not work.',
+    traits: ['about-credentials', 'about-tls', 'blames-no-file'],
+  },
+  'component-kubeconfig-broken': {
+    severities: ['warning', 'critical'],
+    when: 'The kubeconfig of the scheduler or controller manager does not work.',
+    traits: ['about-credentials', 'about-tls'],
+  },
+  'admin-not-authorized': {
+    severities: ['critical'],
+    when: 'The binding `kubeadm:cluster-admins` does not authorize `admin.conf`.',
+    traits: ['about-authorization', 'blames-no-file'],
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const credentialsRule = defineRule('credentials', 'TLS', codes, judgeCredentials, {
-  'key-file-unusable': ['about-credentials'],
-  'key-files-mismatch': ['about-credentials'],
-  'kubeconfig-broken': ['about-credentials', 'about-tls', 'blames-no-file'],
-  'component-kubeconfig-broken': ['about-credentials', 'about-tls'],
-  'admin-not-authorized': ['about-authorization', 'blames-no-file'],
+export const credentialsRule = defineRule({
+  id: 'credentials',
+  link: 'api-server',
+  provesLink: true,
+  scope: 'host',
+  subject: 'TLS',
+  section: 'master',
+  codes,
+  judge: judgeCredentials,
 });
 
 function judgeCredentials(evidence: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {

@@ -9,12 +9,22 @@ import { buildTitle } from '../../../evidence/title.js';
 import type { Advice } from '../../../result/finding.js';
 import type { Trait } from '../../../result/traits.js';
 import { buildStep, joinAdvice } from '../../advice.js';
-import type { KubernetesVerdict } from '../../rule.js';
+import type { Codes, KubernetesVerdict } from '../../rule.js';
 import { adviseFirewall } from '../../steps/firewall-advice.js';
 import { adviseOnLostAddress } from '../../steps/move-obstacle.js';
 import { adviseName, isUnresolved } from '../endpoint.js';
 
-export const accessCodes = ['api-server-address-unreachable', 'api-server-rejects-clients'] as const;
+export const accessCodes = {
+  'api-server-address-unreachable': {
+    severities: ['warning', 'critical'],
+    when: "The cluster's endpoint, or the server of a kubeconfig, leads to no working API server.",
+  },
+  'api-server-rejects-clients': {
+    severities: ['warning', 'critical'],
+    when: "The API server rejects all of this host's kubeconfigs in the same way.",
+    traits: ['symptom', 'about-tls', 'about-credentials'],
+  },
+} satisfies Codes;
 
 const rejections: Readonly<Partial<Record<KubeconfigEvidence['outcome'], { own: string; flag: string }>>> = {
   untrusted: { own: 'has a CA that does not verify the API server', flag: '--tls-cert-file' },
@@ -91,7 +101,7 @@ const describeFiles = (configs: readonly KubeconfigEvidence[]): string =>
 
 export function judgeAccess(
   evidence: KubernetesEvidence,
-): readonly KubernetesVerdict<(typeof accessCodes)[number]>[] {
+): readonly KubernetesVerdict<keyof typeof accessCodes>[] {
   const failing = listLockedOut(evidence);
   const [first] = failing;
   if (first === undefined) {

@@ -7,7 +7,20 @@ import { buildStep, joinAdvice } from '../../advice.js';
 import { defineRule, type Verdict } from '../../rule.js';
 
 const code = 'host-network-setting-off';
-export const podNetworkRule = defineRule('pod-network', 'nodes', [code], judgePodNetwork);
+export const podNetworkRule = defineRule({
+  id: 'pod-network',
+  link: 'essentials',
+  scope: 'host',
+  subject: 'nodes',
+  section: 'master',
+  codes: {
+    'host-network-setting-off': {
+      severities: ['warning'],
+      when: '`br_netfilter` or IP forwarding is off, although the network plugin needs it.',
+    },
+  },
+  judge: judgePodNetwork,
+});
 
 function judgePodNetwork({ podNetworkFault }: KubernetesEvidence): readonly Verdict<typeof code>[] {
   if (podNetworkFault === undefined) {

@@ -17,7 +17,7 @@ import { buildTitle } from '../../../evidence/title.js';
 import type { Advice } from '../../../result/finding.js';
 import { hasTrait } from '../../../result/traits.js';
 import { buildStep, joinAdvice } from '../../advice.js';
-import { defineRule, reportOk, type Verdict } from '../../rule.js';
+import { type Codes, defineRule, reportOk, type Verdict } from '../../rule.js';
 import { adviseOnCause } from '../../start/correction.js';
 import { showKubelet } from '../../steps/host-commands.js';
 import { renewKubelet } from '../../steps/kubeadm-commands.js';
@@ -25,12 +25,32 @@ import { describeWaiting, explainSandboxes } from '../controller-work.js';
 import { blameNetworkPods } from '../network-pods.js';
 import { explainKubeconfig } from './kubeconfigs.js';
 
-const codes = ['host-kubelet-down', 'host-runtime-down', 'host-kubelet-failing'] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'host-kubelet-down': {
+    severities: ['critical'],
+    when: 'The kubelet is stopped or frozen.',
+    traits: ['about-kubelet', 'about-credentials'],
+  },
+  'host-runtime-down': {
+    severities: ['critical'],
+    when: 'The container runtime is stopped, frozen or unusable.',
+  },
+  'host-kubelet-failing': {
+    severities: ['warning', 'critical'],
+    when: "The kubelet is running, but it is unhealthy, does not renew its Node's lease, starts no pods, or would fail at its next start.",
+    traits: ['about-kubelet', 'about-credentials', 'follows-restart'],
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const hostServicesRule = defineRule('host-services', 'nodes', codes, judgeHostServices, {
-  'host-kubelet-down': ['about-kubelet', 'about-credentials'],
-  'host-kubelet-failing': ['about-kubelet', 'about-credentials', 'follows-restart'],
+export const hostServicesRule = defineRule({
+  id: 'host-services',
+  link: 'host',
+  scope: 'host',
+  subject: 'nodes',
+  section: 'master',
+  codes,
+  judge: judgeHostServices,
 });
 
 /** The lease of a node stays fresh for 40 s after its kubelet has stopped, and indefinitely if only the runtime has stopped. */

@@ -17,28 +17,56 @@ import { describeManifestDoubt, mayAdviseMove } from '../../../evidence/start/st
 import { buildTitle } from '../../../evidence/title.js';
 import type { Advice } from '../../../result/finding.js';
 import type { Severity } from '../../../result/severity.js';
-import { defineRule, type KubernetesVerdict, reportOk, type Verdict } from '../../rule.js';
+import { type Codes, defineRule, type KubernetesVerdict, reportOk, type Verdict } from '../../rule.js';
 import { rewriteKubeconfig, rewriteManifest } from '../../steps/kubeadm-commands.js';
 import { isControllerDown } from '../controllers.js';
 import { hasOtherApiServer } from './api-server.js';
 import { judgeCopies } from './manifest-copies.js';
 
-const codes = [
-  'manifest-missing',
-  'manifest-unreadable',
-  'manifest-file-missing',
-  'manifest-file-not-mounted',
-  'manifest-volume-missing',
-  'manifest-shadowed',
-  'manifest-duplicate',
-] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'manifest-missing': {
+    severities: ['warning', 'critical'],
+    when: 'A manifest of the control plane is missing.',
+  },
+  'manifest-unreadable': {
+    severities: ['warning', 'critical'],
+    when: 'A manifest cannot be parsed.',
+  },
+  'manifest-file-missing': {
+    severities: ['warning', 'critical'],
+    when: 'A file that a manifest names does not exist.',
+    traits: ['about-credentials'],
+  },
+  'manifest-file-not-mounted': {
+    severities: ['warning', 'critical'],
+    when: 'A file that a flag names is not mounted into the pod.',
+  },
+  'manifest-volume-missing': {
+    severities: ['warning', 'critical'],
+    when: 'A mount in a manifest has no volume.',
+  },
+  'manifest-shadowed': {
+    severities: ['warning', 'critical'],
+    when: 'The kubelet runs a copy in place of the manifest.',
+    traits: ['about-manifest-copy', 'blames-no-file'],
+  },
+  'manifest-duplicate': {
+    severities: ['warning'],
+    when: 'The manifest directory has a second manifest of a pod.',
+    traits: ['about-manifest-copy', 'blames-no-file'],
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const staticPodsRule = defineRule('static-pods', 'API', codes, judgeStaticPods, {
-  all: ['independent'],
-  'manifest-file-missing': ['about-credentials'],
-  'manifest-shadowed': ['about-manifest-copy', 'blames-no-file'],
-  'manifest-duplicate': ['about-manifest-copy', 'blames-no-file'],
+export const staticPodsRule = defineRule({
+  id: 'static-pods',
+  link: 'api-server',
+  scope: 'host',
+  subject: 'API',
+  section: 'master',
+  traits: ['independent'],
+  codes,
+  judge: judgeStaticPods,
 });
 
 /** Judges the manifests of the control plane on this host. */

@@ -8,7 +8,12 @@ import { formatNames } from '../../../evidence/kubernetes/names.js';
 import { formatResource } from '../../../evidence/kubernetes/storage.js';
 import { defineRule, reportUnknown, type Verdict } from '../../rule.js';
 
-export const coverageRule = defineRule('coverage', 'objects', [], judgeCoverage);
+export const coverageRule = defineRule({
+  id: 'coverage',
+  subject: 'objects',
+  codes: {},
+  judge: judgeCoverage,
+});
 
 const title = 'encryption, versions, damage and sizes';
 

@@ -8,8 +8,19 @@ import { defineRule, reportOk, type Verdict } from '../../rule.js';
 import { showDamaged } from '../../steps/view-commands.js';
 import { wholeListFails } from './kinds.js';
 
-export const valuesRule = defineRule('values', 'objects', ['damaged-value'], judgeValues, {
-  all: ['stops-no-program', 'blames-no-file'],
+export const valuesRule = defineRule({
+  id: 'values',
+  link: 'api-server',
+  subject: 'objects',
+  section: 'objects',
+  traits: ['stops-no-program', 'blames-no-file'],
+  codes: {
+    'damaged-value': {
+      severities: ['critical'],
+      when: 'A stored value cannot be decoded.',
+    },
+  },
+  judge: judgeValues,
 });
 
 /** Reports values that no API server can decode. */

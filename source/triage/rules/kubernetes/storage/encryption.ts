@@ -23,22 +23,46 @@ import {
 import { buildTitle } from '../../../evidence/title.js';
 import { wholeCluster } from '../../../result/finding.js';
 import { addNote } from '../../advice.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../rule.js';
+import { type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../../rule.js';
 import { formatAtLeast } from './kinds.js';
 
-const codes = [
-  'encryption-key-missing',
-  'encryption-key-wrong',
-  'encryption-key-other-resource',
-  'encryption-identity-missing',
-  'encryption-config-missing',
-  'kms-plugin-failing',
-] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'encryption-key-missing': {
+    severities: ['critical'],
+    when: 'Objects are encrypted with a key that the configuration lacks.',
+  },
+  'encryption-key-wrong': {
+    severities: ['critical'],
+    when: 'The configuration has a key with the right name, but that key does not decrypt the objects.',
+  },
+  'encryption-key-other-resource': {
+    severities: ['critical'],
+    when: "The configuration has the objects' key only for other resources.",
+  },
+  'encryption-identity-missing': {
+    severities: ['critical'],
+    when: 'Objects are unencrypted, and the configuration lacks the `identity` provider.',
+  },
+  'encryption-config-missing': {
+    severities: ['critical'],
+    when: 'Objects are encrypted, and the API server has no `--encryption-provider-config`.',
+  },
+  'kms-plugin-failing': {
+    severities: ['critical'],
+    when: 'The KMS plugin does not decrypt the objects.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const encryptionRule = defineRule('encryption', 'objects', codes, judgeEncryption, {
+export const encryptionRule = defineRule({
+  id: 'encryption',
+  link: 'api-server',
+  subject: 'objects',
+  section: 'objects',
   // The rule has tried the present files on the stored objects.
-  all: ['outlasts-start'],
+  traits: ['outlasts-start'],
+  codes,
+  judge: judgeEncryption,
 });
 
 type Group = Counted<Protection> & { readonly kind: KindStorage };

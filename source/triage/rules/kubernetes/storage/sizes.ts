@@ -19,13 +19,34 @@ import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.j
 import { formatNames } from '../../../evidence/kubernetes/names.js';
 import { formatResource, listLiveKinds } from '../../../evidence/kubernetes/storage.js';
 import { buildTitle } from '../../../evidence/title.js';
-import { defineRule, reportOk, type Verdict } from '../../rule.js';
+import { type Codes, defineRule, reportOk, type Verdict } from '../../rule.js';
 import { isHostApiServerWaitingForLists } from '../host/api-server.js';
+import { promoteWhenListsFail } from './failing-lists.js';
 
-const codes = ['event-flood', 'object-flood'] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'event-flood': {
+    severities: ['remark', 'warning', 'critical'],
+    when: 'Events [dominate the database](#floods).',
+    threshold: 'The limits of `object-flood` apply, except that 5,000 events are enough for a warning.',
+  },
+  'object-flood': {
+    severities: ['remark', 'warning', 'critical'],
+    when: 'One kind of object [dominates the database](#floods). Pods, nodes and CRDs have higher limits.',
+    threshold:
+      'Remark: the kind has 2,000 objects and two thirds of all objects, or it has 16 MB and two thirds of all bytes.<br>Warning: it also has 50,000 objects, or takes 10 % of the quota.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const floodsRule = defineRule('floods', 'objects', codes, judgeFloods, { all: ['blames-no-file'] });
+export const floodsRule = defineRule({
+  id: 'floods',
+  link: 'api-server',
+  subject: 'objects',
+  section: 'objects',
+  traits: ['blames-no-file'],
+  codes,
+  judge: promoteWhenListsFail(judgeFloods, 'none'),
+});
 
 /** A kind stands out when it has this share of all objects or bytes, and more than a small cluster has. */
 const floodShare = 2 / 3;
@@ -144,12 +165,20 @@ function describeWriters(kind: KindStorage): string {
   return `only ${formatNumber(checked)} were read, and the rest can have other writers and sizes. A sample of those read${place} was written by ${formatNames(named)}`;
 }
 
-export const largeObjectsRule = defineRule(
-  'large-objects',
-  'objects',
-  ['object-near-size-limit'],
-  judgeLargeObjects,
-);
+export const largeObjectsRule = defineRule({
+  id: 'large-objects',
+  subject: 'objects',
+  section: 'objects',
+  codes: {
+    'object-near-size-limit': {
+      severities: ['remark', 'warning'],
+      when: 'An object may soon be too large to be written. It is a remark if the object is immutable, or has not changed recently.',
+      threshold:
+        "The object has reached 75 % of 1.5 MiB, etcd's default request limit. For a ConfigMap or a Secret, the limit is 90 % of 1 MiB. A change is recent for 7 days.",
+    },
+  },
+  judge: judgeLargeObjects,
+});
 
 const mebibyte = 1_048_576;
 

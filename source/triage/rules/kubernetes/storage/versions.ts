@@ -10,14 +10,31 @@ import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.j
 import { formatKeys, formatResource, listLiveKinds } from '../../../evidence/kubernetes/storage.js';
 import type { Advice } from '../../../result/finding.js';
 import { addNote, buildStep, joinAdvice } from '../../advice.js';
-import { defineRule, reportOk, type Verdict } from '../../rule.js';
+import { type Codes, defineRule, reportOk, type Verdict } from '../../rule.js';
 import { showDamaged, showObjects } from '../../steps/view-commands.js';
+import { promoteWhenListsFail } from './failing-lists.js';
 import { formatAtLeast, wholeListFails } from './kinds.js';
 
-const codes = ['stored-type-unreadable', 'crd-version-removed'] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'stored-type-unreadable': {
+    severities: ['warning', 'critical'],
+    when: 'Objects are stored in an API version that this Kubernetes has removed, or as another kind. It is a warning if triage cannot be sure, for example because the exact version of Kubernetes is unknown.',
+  },
+  'crd-version-removed': {
+    severities: ['critical'],
+    when: 'Objects are stored in a version that their CRD no longer has.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const storedVersionsRule = defineRule('stored-versions', 'objects', codes, judgeStoredVersions);
+export const storedVersionsRule = defineRule({
+  id: 'stored-versions',
+  link: 'api-server',
+  subject: 'objects',
+  section: 'objects',
+  codes,
+  judge: promoteWhenListsFail(judgeStoredVersions, 'api-server'),
+});
 
 /** Reports objects that are stored in a version that their API server cannot decode. */
 export function judgeStoredVersions({ storage }: KubernetesEvidence): readonly Verdict<Code>[] {

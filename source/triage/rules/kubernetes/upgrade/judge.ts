@@ -26,13 +26,30 @@ import {
 } from '../../../evidence/kubernetes/upgrade/state.js';
 import { buildTitle } from '../../../evidence/title.js';
 import { type Advice, type Finding, listSteps } from '../../../result/finding.js';
-import { defineRule, type Verdict } from '../../rule.js';
+import { type Codes, defineRule, type Verdict } from '../../rule.js';
 
-const codes = ['upgrade-under-way', 'kube-version-skew'] as const;
-type Code = (typeof codes)[number];
+const codes = {
+  'upgrade-under-way': {
+    severities: ['remark', 'warning', 'critical'],
+    when: 'An [upgrade of Kubernetes](upgrading.md) restarts pods. It is as severe as the worst finding that it causes. If it causes no finding, it is a warning while the upgrade has work left, and a remark afterwards.',
+    traits: ['blames-no-file'],
+  },
+  'kube-version-skew': {
+    severities: ['warning'],
+    when: 'An upgrade is half done, or a kubelet violates the version skew policy.',
+    threshold:
+      'A kubelet may not have a newer minor version than the API server, and may be at most 3 minor versions older. A kubelet before 1.25 may be at most 2 minor versions older.',
+  },
+} satisfies Codes;
+type Code = keyof typeof codes;
 
-export const upgradeRule = defineRule('upgrade', 'control', codes, judgeUpgrade, {
-  'upgrade-under-way': ['blames-no-file'],
+export const upgradeRule = defineRule({
+  id: 'upgrade',
+  scope: 'host',
+  subject: 'control',
+  section: 'workloads',
+  codes,
+  judge: judgeUpgrade,
 });
 
 function judgeUpgrade(evidence: KubernetesEvidence): readonly Verdict<Code>[] {

@@ -8,7 +8,6 @@ import type { WorkerEvidence } from '../../../evidence/kubernetes/worker/evidenc
 import type { Proof } from '../../../result/chain.js';
 import type { Diagnosis } from '../../../result/diagnosis.js';
 import { type FindingCode, ignoreWarnings } from '../../../result/finding.js';
-import type { RuleId } from '../../../result/rule-id.js';
 import { joinJudgements } from '../../join-judgements.js';
 import { judgeLink, proven, unchecked } from '../../link.js';
 import { reportOk, reportUnknown, runRule, toFinding, type Verdict } from '../../rule.js';
@@ -25,9 +24,7 @@ export function diagnoseWorker(worker: WorkerEvidence, ignored: readonly string[
   const access = [...judgeAccess(evidence), ...reportAccess(evidence)];
   const findings = ignoreWarnings(
     [
-      ...[hostServicesRule, hostCertificatesRule].flatMap((rule) =>
-        runRule<KubernetesEvidence, RuleId>(rule, evidence, 'host'),
-      ),
+      ...[hostServicesRule, hostCertificatesRule].flatMap((rule) => runRule(rule, evidence, 'host')),
       ...[...judgeDisks(worker), ...judgeNetwork(worker), ...judgeRegistration(evidence)].map((each) =>
         toFinding(nodesRule, each, 'host'),
       ),
@@ -39,11 +36,12 @@ export function diagnoseWorker(worker: WorkerEvidence, ignored: readonly string[
   );
   const chain = [
     judgeLink(
-      { id: 'host', rules: [], needs: ['host-certificates', 'nodes'], prove: proveHost },
+      { id: 'host', needs: ['host-certificates', 'nodes'], prove: proveHost },
+      [],
       evidence,
       findings,
     ),
-    judgeLink({ id: 'endpoint', rules: [], prove: proveEndpoint }, evidence, findings),
+    judgeLink({ id: 'endpoint', prove: proveEndpoint }, [], evidence, findings),
   ];
   return joinJudgements(undefined, { findings, chain }, worker.gaps);
 }

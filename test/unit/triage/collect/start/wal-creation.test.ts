@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { explainWalCreation } from '../../../../../source/triage/collect/start/examine-logs.js';
 import { quoteOwnLog } from '../../../../../source/triage/evidence/facts.js';
+import { knownCauses } from '../../../../../source/triage/evidence/start/causes/catalogue.js';
 import { adviseOnCause } from '../../../../../source/triage/rules/start/correction.js';
-import { messageAdvice } from '../../../../../source/triage/rules/start/message-advice.js';
 import { stepsText } from '../../../../support/triage/steps-text.js';
 import { test } from '../../../../support/untimed-test.js';
 
@@ -18,5 +18,5 @@ test('a denial next to the wal-dir leads to a subdirectory, and a denial in the 
     return stepsText(adviseOnCause(cause, undefined).next);
   };
   assert.match(advise('/mnt/fast.tmp'), /subdirectory.* \/mnt\/fast\/wal\b/u);
-  assert.equal(advise('/var/lib/etcd/member/wal.tmp'), messageAdvice['wrong-owner']);
+  assert.equal(advise('/var/lib/etcd/member/wal.tmp'), knownCauses['wrong-owner'].correction);
 });
