@@ -8,11 +8,12 @@ import { listLocalViews } from '../evidence/host/own-member.js';
 import { showsSlowness } from '../evidence/load/plan-measurement.js';
 import { hasStall, isEvenRound, type LatencyRound } from '../evidence/load/stalls.js';
 import { MetricsReader } from './cluster/metrics-reader.js';
+import type { Probe, ProbeSession } from './define-probe.js';
 import { addResults } from './host/each-installation.js';
 import { showsTrouble } from './host/host-checks.js';
 import { probeLatency, roundIntervalMs } from './load/probe-latency.js';
 import { probeCluster } from './probe-cluster.js';
-import { type Probe, type ProbeSession, probes } from './probe-list.js';
+import { probes } from './probe-list.js';
 import { measureRefusals } from './refusals/measure-refusals.js';
 import type { WritePorts } from './writes/recent-writes.js';
 

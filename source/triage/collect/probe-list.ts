@@ -1,76 +1,21 @@
 /** The probes that add to the result of `probeCluster`. A command runs them once, and the inspector repeats them. */
 
 import { minuteMs, secondMs } from '../../base/text/quantities.js';
-import { findValue } from '../../host/probe-result.js';
-import { notableLeases } from '../../keyspace/leases/pile.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
 import { findLocal } from '../evidence/host/own-member.js';
 import { diskWindowMs, showsSlowness } from '../evidence/load/plan-measurement.js';
 import { findPacketLoss } from '../evidence/load/read-stalls.js';
 import { needsReadSeries } from '../evidence/load/round-trips.js';
 import { readFromEachMember } from './cluster/member-reads.js';
-import type { MetricsReader } from './cluster/metrics-reader.js';
-import { type ProbeFields, probeEachInstallation } from './host/each-installation.js';
-import { checkHost, readHostLog, readHostRuns, showsTrouble } from './host/host-checks.js';
+import type { Probe } from './define-probe.js';
+import { probeEachInstallation } from './host/each-installation.js';
+import { checkHost, readHostLog, showsTrouble } from './host/host-checks.js';
 import { remeasureLoad, startLoadMeasurement } from './load/measure-load.js';
 import { hasSlowRead, measureReadSeries, sampleReads } from './load/read-series.js';
+import { runsProbe } from './logs/runs-probe.js';
 import { addSplitEvidence } from './split-brain/add-split.js';
-import { probeLeases } from './writes/probe-leases.js';
-import {
-  hasNewWrites,
-  measureWriteRates,
-  readRecentWrites,
-  type WritePorts,
-} from './writes/recent-writes.js';
-
-export interface ProbeSession extends WritePorts {
-  /**
-   * Set when a command runs the probe. No later run follows, so a probe that needs a longer measurement reads the
-   * metrics itself. `measuring` gives the evidence with the first metrics, which a command reads next to its probes.
-   */
-  readonly once?: { readonly metrics: MetricsReader; readonly measuring: Promise<ClusterEvidence> };
-  /** The evidence with this probe's previous result, if that result is still valid. */
-  readonly previous?: ClusterEvidence | undefined;
-  /** The pause between two readings of this host's log and data. A minute by default. */
-  readonly hostPauseMs?: number;
-  /**
-   * Waits until the probe's measurement window ends, and returns the evidence of that time. Only a probe with
-   * `windowMs` may call it.
-   */
-  later(input: 'members' | 'metrics'): Promise<ClusterEvidence>;
-}
-
-interface PaceFacts {
-  readonly ageMs: number;
-  readonly hasGaps: boolean;
-  readonly isAsked: boolean;
-  /** The usual pause between two checks of this host. */
-  readonly hostPauseMs: number;
-}
-
-export interface Probe {
-  /**
-   * The probe's input. `host`: only this host, so it also runs while etcd is down. `members`: the status of the
-   * members.
-   */
-  readonly input: 'host' | 'members';
-  /**
-   * Set if the probe compares two points in time. The inspector waits this long between them. A command waits until its
-   * other probes have ended.
-   */
-  readonly windowMs?: number;
-  read(evidence: ClusterEvidence, session: ProbeSession): Promise<ProbeFields>;
-  /**
-   * Set if the inspector runs the probe in the background. It says whether the last result is still valid, and whether
-   * a new run is due. Without it, every refresh waits for the probe, so the probe must reuse `previous`.
-   * @param last the input and the result of the last run. `ageMs` is infinite if there was none
-   */
-  pace?(
-    evidence: ClusterEvidence,
-    last: ClusterEvidence | undefined,
-    facts: PaceFacts,
-  ): { readonly isValid: boolean; readonly isDue: boolean };
-}
+import { leasesProbe } from './writes/probe-leases.js';
+import { hasNewWrites, measureWriteRates, readRecentWrites } from './writes/recent-writes.js';
 
 const describeMembers = ({ members, quorumRead, installations = [] }: ClusterEvidence): string =>
   [
@@ -87,13 +32,7 @@ export const probes: readonly Probe[] = [
         log: await readHostLog(view, findLocal(before)?.log, readHost, hostPauseMs),
       })),
   },
-  {
-    input: 'host',
-    read: (evidence, { previous, readHost }) =>
-      probeEachInstallation(evidence, previous, async (view, before) => ({
-        runs: await readHostRuns(view, before, readHost),
-      })),
-  },
+  runsProbe,
   {
     input: 'host',
     async read(evidence, session) {
@@ -168,13 +107,5 @@ export const probes: readonly Probe[] = [
       return { isValid, isDue: ageMs >= 30 * secondMs && hasNewWrites(evidence, isValid ? last : undefined) };
     },
   },
-  {
-    input: 'members',
-    read: async (evidence, session) => ({ leases: await probeLeases(session, evidence) }),
-    // A pile grows slowly, but its finding should end soon after it was revoked.
-    pace({ quorumRead }, last, { ageMs, isAsked }) {
-      const ageMaxMs = ((findValue(last?.leases)?.unused ?? 0) < notableLeases ? 10 : 2) * minuteMs;
-      return { isValid: true, isDue: quorumRead.known && (isAsked || ageMs >= ageMaxMs) };
-    },
-  },
+  leasesProbe,
 ];

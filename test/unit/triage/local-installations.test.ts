@@ -70,7 +70,7 @@ function createHost(ordinals: readonly number[]) {
       lastRun: undefined,
     })),
     readLog: record('log', (name) => notRead(`no log of ${name}`)),
-    readRuns: record('runs', (name) => notRead(`no runs of ${name}`)),
+    readMember: record('runs', (name) => notRead(`no runs of ${name}`) as never),
     examineServices: record('services', () => notRead('no services')),
     examineSetup: record('setup', () => ({ causes: [], unchecked: [] })),
     probePeers: async () => undefined,

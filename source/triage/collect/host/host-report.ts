@@ -18,7 +18,6 @@ import { addHostQuota, findLocal, findMemberOnHost, listLocalViews } from '../..
 import type { HostLoadEvidence } from '../../evidence/load/evidence.js';
 import type { PeerTraffic } from '../../evidence/load/stalls.js';
 import type { LogEvidence } from '../../evidence/logs/evidence.js';
-import type { RunRecord } from '../../evidence/logs/runs.js';
 import type { PeerResponse, PeerTable } from '../../evidence/peers/evidence.js';
 import type { SplitEvidence } from '../../evidence/split-brain/evidence.js';
 import type { Examination, StartEvidence } from '../../evidence/start/cause.js';
@@ -35,14 +34,18 @@ export interface ExaminedHost {
   readonly installations: readonly LocalInstallation[];
 }
 
-/** The port that `triage/host-probes/probes.ts` implements. Only `examineHost`, `findSplit`, `readLog` and `readRuns` may reject. */
+/** @param nowMs the time at which the host was opened, because another probe may have read a file already */
+export type ReadMember<T> = (host: HostFiles, etcd: HostEtcd, nowMs: number) => Promise<T>;
+
+/** The port that `probes.ts` implements. Only `examineHost`, `findSplit`, `readLog` and `readMember` may reject. */
 export interface HostProbes {
   /** Adds the state of the clock, the disks and the data to what the files say. */
   examineHost(evidence: ClusterEvidence, configured: ExaminedHost): Promise<ExaminedHost>;
   readDisks(etcd: HostEtcd): Promise<LocalInstallation['disks']>;
   findDefragmentationFile(etcd: HostEtcd): Promise<string | undefined>;
   readLog(etcd: HostEtcd): Promise<ProbeResult<LogEvidence>>;
-  readRuns(etcd: HostEtcd): Promise<ProbeResult<RunRecord>>;
+  /** Runs the reader of a probe that `defineLocalProbe` has declared. */
+  readMember<T>(etcd: HostEtcd, read: ReadMember<T>): Promise<T>;
   /** Returns the function that ends the measurement. */
   startHostLoad(etcd: HostEtcd, isThorough: boolean): Promise<() => Promise<HostLoadEvidence>>;
   /** Returns the function that measures the traffic since its previous call, and at first returns the totals. */

@@ -38,7 +38,7 @@ export function createHostProbes(host: HostFiles, ports: HostPorts): HostProbes 
     },
     readLog: async (etcd) =>
       (await import('../logs/running-member.js')).readLogEvidence(host, etcd, openedAtMs),
-    readRuns: async (etcd) => (await import('../logs/run-record.js')).readRunRecord(host, etcd, openedAtMs),
+    readMember: (etcd, read) => read(host, etcd, openedAtMs),
     startPeerTraffic: async (...args) => (await import('../load/peer-traffic.js')).startPeerTraffic(...args),
     startHostLoad: async (...args) => (await import('../load/host-load.js')).startHostLoad(host, ...args),
     probePeers: async (...args) => (await import('../peers/probe-peers.js')).probePeers(host, ...args),

@@ -12,7 +12,6 @@ import type { OldWal } from '../../../host/member-data/old-wal.js';
 import type { StoredCluster } from '../../../host/member-data/stored-cluster.js';
 import type { PlannedMount } from '../../../host/mount-tables.js';
 import type { ProbeResult } from '../../../host/probe-result.js';
-import type { LeaseCount } from '../../../keyspace/leases/pile.js';
 import type { BackupUnit } from '../backups/runs.js';
 import type { StoreEvidence } from '../backups/stores.js';
 import type { ChangedFiles } from '../configuration/changed-files.js';
@@ -20,8 +19,8 @@ import type { MissedListener, RepairJournal, Services } from '../host/evidence.j
 import type { LoadEvidence } from '../load/evidence.js';
 import type { LatencyRound, MemberSample, ReadSeries, Stall } from '../load/stalls.js';
 import type { LogEvidence } from '../logs/evidence.js';
-import type { RunRecord } from '../logs/runs.js';
 import type { PeerTable } from '../peers/evidence.js';
+import type { ClusterFields, LocalFields } from '../results.js';
 import type { SplitEvidence } from '../split-brain/evidence.js';
 import type { Examination, StartCause, StartEvidence } from '../start/cause.js';
 import type { DatabaseSize, RecentWrites } from '../writes/evidence.js';
@@ -34,7 +33,7 @@ import type { CertificateEvidence } from './certificate.js';
  * An observation is a `ProbeResult`: either a value, which may say that something is absent, or the reason why it was
  * not read. An observation that is undefined was not requested yet. Undefined never stands for a failure or a timeout.
  */
-export interface ClusterEvidence {
+export interface ClusterEvidence extends ClusterFields {
   /** Wall time at which the probe began, in milliseconds. */
   readonly probedAtMs: number;
   readonly durationMs: number;
@@ -102,8 +101,6 @@ export interface ClusterEvidence {
   readonly load?: LoadEvidence | undefined;
   /** Undefined until the newest revisions were replayed, and when the cluster serves no reads. */
   readonly recentWrites?: ProbeResult<RecentWrites> | undefined;
-  /** Undefined until the leases were counted, and when the cluster serves no reads. */
-  readonly leases?: ProbeResult<LeaseCount> | undefined;
   /** One member's database, about once a second. Empty unless it seemed to fill fast. */
   readonly databaseSizes?: readonly DatabaseSize[];
   /** Undefined when no search for a second cluster was made. */
@@ -244,7 +241,7 @@ export interface HostEvidence {
 }
 
 /** One etcd on this host. It may belong to another cluster: `findMemberOnHost` checks that. */
-export interface LocalInstallation {
+export interface LocalInstallation extends LocalFields {
   /** Identifies it across probes. Undefined for the only installation, which stays the same whatever is edited. */
   readonly key?: string | undefined;
   /** Undefined if its manifest cannot be parsed. */
@@ -300,8 +297,6 @@ export interface LocalInstallation {
   readonly defragmentationFile?: string | undefined;
   /** The member's log while it runs. */
   readonly log?: (ProbeResult<LogEvidence> & { readonly readAtMs: number }) | undefined;
-  /** The supervisor's record of the member, whether it runs or not. */
-  readonly runs?: (ProbeResult<RunRecord> & { readonly readAtMs: number }) | undefined;
   /** Undefined for an etcd of another cluster, and until the checks have run. */
   readonly checks?: HostChecks | undefined;
 }

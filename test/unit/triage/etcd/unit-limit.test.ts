@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readHostRuns } from '../../../../source/triage/collect/host/host-checks.js';
+import { runsProbe } from '../../../../source/triage/collect/logs/runs-probe.js';
 import { findLocal } from '../../../../source/triage/evidence/host/own-member.js';
 import { findEndingLimit } from '../../../../source/triage/evidence/logs/unit-limit.js';
 import { crashLoopRule } from '../../../../source/triage/rules/logs/crash-loop.js';
@@ -56,10 +56,11 @@ test('start timeouts are no crash loop once the unit is known to be active', () 
 });
 
 test('the record of a serving member is read again only while its unit starts', async () => {
-  const read = async () => ({ readRuns: async () => observed({ runs: [], restarts: 0 }) });
+  const readHost = async () => ({ readMember: async () => observed({ runs: [], restarts: 0 }) });
   for (const unit of [{}, startingUnit]) {
     const before = withUnit(unit, [runOf(1)]);
-    const record = await readHostRuns({ ...before, probedAtMs: probedAtMs + 60_000 }, before, read);
-    assert.equal(record !== findLocal(before)?.runs, unit === startingUnit);
+    const later = { ...before, probedAtMs: probedAtMs + 60_000 };
+    const { local } = await runsProbe.read(later, { previous: before, readHost } as never);
+    assert.equal(local?.[0]?.runs !== findLocal(before)?.runs, unit === startingUnit);
   }
 });
