@@ -131,6 +131,11 @@ module.exports = {
       },
     ),
     forbid(
+      'the catalogue of causes is plain data, which every stage may read',
+      { path: '^source/triage/causes/' },
+      { path: '^source/(triage/(collect|result|rules)/|host/|etcd/client/)' },
+    ),
+    forbid(
       'rules judge evidence: they send no requests, and read nothing of this host',
       { path: '^source/triage/(evidence|result|rules)/' },
       {

@@ -1,14 +1,14 @@
 /** The catalogue of messages as the tables of docs/reference/start-failures.md and of its Chinese version. */
 
-import { fatalMessages, waitingMessages } from '../../source/triage/evidence/start/causes/etcd.js';
+import { fatalMessages, waitingMessages } from '../../source/triage/causes/etcd.js';
 import {
   kernelMessages,
   kubeletMessages,
   podMessages,
   systemdMessages,
-} from '../../source/triage/evidence/start/causes/host.js';
-import type { Catalogue, KnownMessage } from '../../source/triage/evidence/start/causes/known-cause.js';
-import { unloggedCauses } from '../../source/triage/evidence/start/causes/unlogged.js';
+} from '../../source/triage/causes/host.js';
+import type { Catalogue, KnownMessage } from '../../source/triage/causes/known-cause.js';
+import { unloggedCauses } from '../../source/triage/causes/unlogged.js';
 import { anchor, code, sentence, table } from './markdown.js';
 import { chineseCauses } from './start-failures.zh-CN.js';
 

@@ -1,5 +1,6 @@
 /** A message keeps its commands and settings as data, until a renderer knows who reads it. */
 
+import { safeText } from '../base/text/safe-text.js';
 import type { TypedCommand } from './typed-command.js';
 
 /** One of etcd's settings, by the name of its flag. */
@@ -8,14 +9,19 @@ interface Setting {
   readonly value: string | undefined;
 }
 
-/** Marks a step that restarts etcd. It prints nothing, and triage adds whether the quorum holds meanwhile. */
-export interface RestartMark {
-  /** The labels of the members. Undefined for the members that the finding is about. */
-  readonly restarted: readonly string[] | undefined;
-}
+/** Says what a step does to a member. It prints nothing, and the planner of triage reads it. */
+export type Mark =
+  | { readonly action: 'stop' }
+  | {
+      readonly action: 'restart';
+      /** The labels of the members. Undefined for the members that the finding is about. */
+      readonly members: readonly string[] | undefined;
+      /** Where the planner says whether the quorum holds meanwhile. */
+      readonly note: 'here' | 'at-end';
+    };
 
 /** A string is prose or the user's data. No renderer looks into it. */
-export type Part = string | TypedCommand | Setting | RestartMark;
+export type Part = string | TypedCommand | Setting | Mark;
 
 /**
  * Plain data, despite `symbol`: the compiler refuses a symbol in a template string and next to `+`, where a message would
@@ -49,10 +55,15 @@ declare global {
 
 export const setting = (flag: string, value?: string): Setting => ({ flag, value });
 
-export const markRestart = (restarted?: readonly string[]): RestartMark => ({ restarted });
+export const markRestart = (members?: readonly string[], note: 'here' | 'at-end' = 'at-end'): Mark => ({
+  action: 'restart',
+  members,
+  note,
+});
 
-export const isRestartMark = (part: Part): part is RestartMark =>
-  typeof part !== 'string' && 'restarted' in part;
+export const stopMark: Mark = { action: 'stop' };
+
+export const isMark = (part: Part): part is Mark => typeof part !== 'string' && 'action' in part;
 
 export const isSetting = (part: Part): part is Setting => typeof part !== 'string' && 'flag' in part;
 
@@ -86,15 +97,16 @@ export const message = (prose: TemplateStringsArray, ...values: readonly (Text |
     }),
   );
 
+/** Like `message`, for a sentence with names from a cluster or a file. Each string is escaped where it enters. */
+export const safeMessage: typeof message = (prose, ...values) =>
+  message(prose, ...values.map((value) => (typeof value === 'string' ? safeText(value) : value)));
+
 /** Edits the prose with which a text begins (`0`) or ends (`-1`). A command or a setting there stays as it is. */
 export function editProse(text: Text, at: 0 | -1, edit: (prose: string) => string): Text {
   const parts = listParts(text);
   const part = parts.at(at);
   return typeof part === 'string' ? joinTexts(parts.with(at, edit(part))) : text;
 }
-
-export const mapProse = (text: Text, edit: (prose: string) => string): Text =>
-  joinTexts(listParts(text).map((part) => (typeof part === 'string' ? edit(part) : part)));
 
 export const mapCommands = (text: Text, edit: (command: TypedCommand) => Part): Text =>
   joinTexts(listParts(text).map((part) => (isCommand(part) ? edit(part) : part)));

@@ -1,13 +1,13 @@
 import type { SettingPlace } from '../host/setting-place.js';
 import { type CommandFlags, noCommandFlags } from './command-flags.js';
 import { commandText } from './command-text.js';
-import { isCommand, isRestartMark, joinTexts, listParts, type Part, type Text } from './message.js';
+import { isCommand, isMark, joinTexts, listParts, type Part, type Text } from './message.js';
 import { formatPlacedSetting } from './setting-text.js';
 
 /** Writes the settings of a text as this host has them. Without this step, they are printed as flags. */
 export const placeSettings = (text: Text, place: SettingPlace | undefined): Text =>
   joinTexts(
-    listParts(text).map((part) => (isCommand(part) || isRestartMark(part) ? part : formatPart(part, place))),
+    listParts(text).map((part) => (isCommand(part) || isMark(part) ? part : formatPart(part, place))),
   );
 
 /** Returns the text as one string for the caller's shell, or for a JSON field. */
@@ -23,5 +23,5 @@ function formatPart(part: Exclude<Part, { program: string }>, place: SettingPlac
   if (typeof part === 'string') {
     return part;
   }
-  return isRestartMark(part) ? '' : formatPlacedSetting(place, part.flag, part.value);
+  return isMark(part) ? '' : formatPlacedSetting(place, part.flag, part.value);
 }

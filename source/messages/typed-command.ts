@@ -9,7 +9,32 @@ import type { HostLog } from '../host/logs/log-source.js';
 export interface HostCommand {
   readonly program: 'host';
   readonly words: readonly string[];
+  /** Set by the builders of `operations.ts`. */
+  readonly operation?: Operation;
 }
+
+export type UnitVerb =
+  | 'start'
+  | 'restart'
+  | 'try-restart'
+  | 'stop'
+  | 'kill'
+  | 'thaw'
+  | 'enable'
+  | 'reset-failed'
+  | 'daemon-reload';
+
+/** What a command does to the host, so that no code has to read its arguments. */
+export type Operation =
+  | { readonly kind: 'move'; readonly from: string; readonly to: string }
+  | { readonly kind: 'end-process'; readonly program: string }
+  /** `isQueued` is true if the command does not wait for systemd's job. */
+  | {
+      readonly kind: 'control-units';
+      readonly verb: UnitVerb;
+      readonly units: readonly string[];
+      readonly isQueued: boolean;
+    };
 
 /**
  * The subject of a command decides which flags it gets.
@@ -43,8 +68,11 @@ export interface ObjectsView {
 export type TypedCommand = ProgramCommand & {
   /** Set if it prints a log: of this host, of the finding's pod, or of another host. */
   readonly log?: HostLog | 'of-object' | 'elsewhere';
+  readonly operation?: Operation;
   /** Set if it changes a Kubernetes cluster. */
   readonly needsKubeconfig?: true;
+  /** Set if it is among the commands that stop, or that start or restart, the local member with this key. */
+  readonly controls?: { readonly action: 'stop' | 'start'; readonly member: string };
 };
 
 type ProgramCommand =

@@ -10,15 +10,17 @@ const boundSpace = '\0';
 /**
  * Renders and wraps a text. A command stays on one line, because half a command has lost its endpoint.
  * @param isClipped true for a pane, which cuts long lines. A command that is too wide then continues after a backslash
+ * @param abridge shortens what is no command, for a brief view
  */
 export function wrapText(
   text: Text,
   width: number,
   flags: CommandFlags,
   isClipped = false,
+  abridge = (prose: string): string => prose,
 ): readonly string[] {
   const marked = listParts(text).map((part) =>
-    isCommand(part) ? renderText(part, flags).replaceAll(' ', boundSpace) : renderText(part, flags),
+    isCommand(part) ? renderText(part, flags).replaceAll(' ', boundSpace) : abridge(renderText(part, flags)),
   );
   const lines: string[] = [];
   for (const unit of marked.join('').split(' ')) {

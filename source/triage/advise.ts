@@ -33,7 +33,6 @@ export {
   listAbsentPodSteps,
   listStepsWithoutQuorum,
   notCovered,
-  type PodStep,
   planPortForwards,
   replacePodCommand,
 } from './rules/steps/pods.js';

@@ -4,7 +4,7 @@ import { fromBytes } from '../../base/bytes/byte-string.js';
 import { suggestHex } from '../../base/text/escape-hint.js';
 import { byteSize, duration, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
-import { mapProse, message, type Text } from '../../messages/message.js';
+import { message, type Text } from '../../messages/message.js';
 import { createKeysCommand, onExamined, type TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
@@ -90,7 +90,7 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
   const { key, value, expected } = request;
   const refusal = findRefusal(request.change, { key, value: current?.value, isKept }, request.bypasses);
   if (refusal !== undefined) {
-    return { ...refusal, kind: 'refused', reason: mapProse(refusal.reason, safeText) };
+    return { ...refusal, kind: 'refused' };
   }
   if (evidence.clusterId === undefined) {
     return refuseWrite(describeMissingMembers(evidence));

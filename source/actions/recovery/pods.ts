@@ -8,17 +8,16 @@ import {
   listAbsentPodSteps,
   listStepsWithoutQuorum,
   notCovered,
-  type PodStep,
 } from '../../triage/advise.js';
 import { listAbsentPods } from '../../triage/evidence/cluster/absent-pods.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { namesOf } from '../../triage/evidence/cluster/responding-members.js';
-import { startSentence } from '../../triage/result/finding.js';
+import { type Step, startSentence } from '../../triage/result/finding.js';
 import type { RecoveryGuide, RecoveryProcedure } from './outline.js';
 
-const toProcedure = (title: string, steps: readonly PodStep[]): RecoveryProcedure => ({
+const toProcedure = (title: string, steps: readonly Step[]): RecoveryProcedure => ({
   title,
-  steps: steps.map(({ next, commands }) => ({ text: startSentence(next), lines: commands })),
+  steps: steps.map(({ text, commands }) => ({ text: startSentence(text), lines: commands })),
 });
 
 /** Keeps what the guide for hosts has found, and replaces its steps. */

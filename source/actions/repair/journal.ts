@@ -12,9 +12,10 @@ import { findChosenKey } from '../../etcd/connect/discovery/chosen-member.js';
 import { type HostEtcd, keyOf } from '../../etcd/distributions/installation.js';
 import { distributionOf } from '../../etcd/distributions/registry.js';
 import { noteFailedRead, tryRead } from '../../host/failed-reads.js';
-import { onOtherHost, type TypedCommand } from '../../messages/typed-command.js';
+import type { TypedCommand } from '../../messages/typed-command.js';
 import type { Finding } from '../../triage/result/finding.js';
 import type { KeptData } from '../plans/plan.js';
+import { addMissingTraits, convertCommand } from './earlier-journals.js';
 import { listSequelSteps } from './local-members.js';
 import type { Choices, Remedy, RemedyContext } from './remedy.js';
 
@@ -123,22 +124,6 @@ export function countSteps({ remedy, earlierSteps = 0 }: Journal, left: number) 
 export const nameRepairDirectory = (environment: Environment, nowMs: number): string =>
   join(findRepairs(environment), new Date(nowMs).toISOString().replaceAll(/[-:]|\.\d+/gu, ''));
 
-/** The journals of 0.2.0 have no traits. The verification of a repair needs only the trait `about-kubelet`. */
-function addMissingTraits(journal: Journal): Journal {
-  const { finding } = journal;
-  return finding?.code === 'host-kubelet-down' || finding?.code === 'host-kubelet-failing'
-    ? { ...journal, finding: { traits: ['about-kubelet'], ...finding } }
-    : journal;
-}
-
-/** Before 0.4.0, a command had no target, and a command for another host was stored like any other program. */
-function addMissingTarget(_name: string, value: Partial<TypedCommand> | null): unknown {
-  if (value?.program === 'host' && value.words?.[0] === 'etcdscope') {
-    return onOtherHost(...value.words.slice(1));
-  }
-  return value?.program === 'etcdscope' ? { target: 'examined', ...value } : value;
-}
-
 /** Reads the journal of the cluster that has these local members. Never rejects. */
 export async function readJournal(
   environment: Environment,
@@ -156,7 +141,7 @@ async function readJournalFile(path: string): Promise<Journal | undefined> {
     if (file === undefined || stats === undefined || !isOwnFile(stats) || stats.size > smallFileBytesMax) {
       return undefined;
     }
-    const stored = JSON.parse(await noteFailedRead(path, file.readFile('utf8')), addMissingTarget) as {
+    const stored = JSON.parse(await noteFailedRead(path, file.readFile('utf8')), convertCommand) as {
       format: unknown;
       journal: Journal;
     };

@@ -1,7 +1,8 @@
 /** The only judge of an unfinished repair. `repair` acts on its result, and triage prints what `repair` will do. */
 
 import { safeText } from '../../base/text/safe-text.js';
-import { controlPlane, endProgramCommand } from '../../etcd/distributions/steps/pods.js';
+import { findOperation } from '../../etcd/distributions/steps/operations.js';
+import { controlPlane } from '../../etcd/distributions/steps/pods.js';
 import { listStepEffects } from '../../etcd/distributions/steps/remedy-step.js';
 import { isS3Url } from '../../etcd/s3/location.js';
 import { dropIfUnread } from '../../host/failed-reads.js';
@@ -290,10 +291,10 @@ async function explainObstacle(
 }
 
 const findEndedProgram = ({ command }: RemedyStep): string | undefined =>
-  controlPlane.find((program) => endProgramCommand(program).words.join() === command.words.join());
+  controlPlane.find((program) => program === findOperation(command, 'end-process')?.program);
 
 const endsEtcd = (step: RemedyStep): boolean =>
-  step.etcd === 'stops' || (step.command.words[0] === 'pkill' && findEndedProgram(step) === undefined);
+  step.etcd === 'stops' || findOperation(step.command, 'end-process')?.program === 'etcd';
 
 /**
  * Keeps a resumed repair from ending programs that have recovered since its interruption.

@@ -2,6 +2,7 @@
 
 import { duration, minuteMs } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { listControlledUnits } from '../../etcd/distributions/steps/operations.js';
 import { controlPlane } from '../../etcd/distributions/steps/pods.js';
 import { findValue } from '../../host/probe-result.js';
 import type { RunningProcess } from '../../host/process-start.js';
@@ -15,15 +16,9 @@ import { isRestart } from './undo.js';
 const lastingMs = { usual: 10_000, margin: 5_000, max: minuteMs };
 const pollMs = 500;
 
-const startVerbs = ['start', 'restart', 'try-restart'];
-
 /** A unit counts as a program of its name. */
 export const listStartedUnits = (steps: readonly RemedyStep[]): readonly string[] =>
-  steps.flatMap(({ command }) => {
-    const [program, verb = '', ...rest] = command.words;
-    const isStart = program === 'systemctl' && startVerbs.includes(verb);
-    return isStart ? rest.filter((word) => !word.startsWith('-')) : [];
-  });
+  steps.flatMap(({ command }) => listControlledUnits(command, 'start', 'restart', 'try-restart'));
 
 /** Lists the programs that the steps may start, directly or through the kubelet. */
 export function listStartedPrograms(steps: readonly RemedyStep[]): readonly string[] {

@@ -5,6 +5,7 @@ import { findChosenKey, onLocalMember } from '../../etcd/connect/discovery/chose
 import { type HostEtcd, keyOf } from '../../etcd/distributions/installation.js';
 import { selectMember } from '../../etcd/distributions/printed-steps.js';
 import { distributionOf, supervisorOf } from '../../etcd/distributions/registry.js';
+import { listControlledUnits } from '../../etcd/distributions/steps/operations.js';
 import { listStepEffects, type RemedyStep } from '../../etcd/distributions/steps/remedy-step.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
@@ -62,14 +63,8 @@ export function focusOn<Context extends RemedyContext>(context: Context, key: st
     : { ...context, etcd: view, findings: context.findings.filter((each) => !isOfOtherMember(each, view)) };
 }
 
-function controlsUnit({ command }: RemedyStep, unit: string): boolean {
-  const [program, verb = ''] = command.words;
-  return (
-    program === 'systemctl' &&
-    ['stop', 'reset-failed', 'restart'].includes(verb) &&
-    command.words.at(-1) === unit
-  );
-}
+const controlsUnit = ({ command }: RemedyStep, unit: string): boolean =>
+  listControlledUnits(command, 'stop', 'reset-failed', 'restart').includes(unit);
 
 /** A unit's steps speak of etcd, which does not say enough on a host with several members. */
 export function nameUnit(steps: readonly RemedyStep[], view: ClusterEvidence): readonly RemedyStep[] {

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { safeText } from '../../base/text/safe-text.js';
+import { findOperation } from '../../etcd/distributions/steps/operations.js';
 import { toCommand } from '../../etcd/distributions/steps/remedy-step.js';
 import { listStoppedUnits } from '../../etcd/distributions/steps/units.js';
 import { hostCommand, type TypedCommand } from '../../messages/typed-command.js';
@@ -33,7 +34,7 @@ export function predictProgress({ remedy: { steps }, kept }: Journal): Progress 
     for (const path of changes) {
       files.add(path);
     }
-    const moved = command.words[0] === 'mv' ? command.words.at(-2) : undefined;
+    const moved = findOperation(command, 'move')?.from;
     if (moved !== undefined) {
       files.delete(moved);
     }
@@ -104,7 +105,8 @@ export const isRestart = (step: RemedyStep): boolean =>
   (step.etcd === 'starts' && step.changes === undefined) ||
   (!stopsEtcd(step) &&
     !actsOnOtherMember(step) &&
-    ['pkill', 'systemctl'].some((program) => program === step.command.words[0]));
+    (findOperation(step.command, 'end-process') ?? findOperation(step.command, 'control-units')) !==
+      undefined);
 
 const listRestarts = (steps: readonly RemedyStep[]): readonly TypedCommand[] =>
   steps.filter(isRestart).map(toCommand);

@@ -1,12 +1,12 @@
 /** Decides whether a cause that triage finds during a wait keeps the wait from ending. */
 
 import { findValue } from '../../host/probe-result.js';
+import type { CauseId } from '../../triage/causes/catalogue.js';
+import { kubeletMessages } from '../../triage/causes/host.js';
 import { formatFacts } from '../../triage/evidence/facts.js';
 import { findLocal } from '../../triage/evidence/host/own-member.js';
 import type { ApiServerLog } from '../../triage/evidence/kubernetes/evidence.js';
 import type { StartCause } from '../../triage/evidence/start/cause.js';
-import type { CauseId } from '../../triage/evidence/start/causes/catalogue.js';
-import { kubeletMessages } from '../../triage/evidence/start/causes/host.js';
 import type { ExaminedStart } from '../../triage/probe.js';
 import type { RemedyContext } from './remedy.js';
 

@@ -15,7 +15,7 @@ import { type ObjectKind, qualifiedPlural } from '../../kubernetes/objects/kind.
 import type { ObjectRange } from '../../kubernetes/objects/object-source.js';
 import { readCatalog } from '../../kubernetes/objects/read-catalog.js';
 import { isMostlyRecreated } from '../../kubernetes/objects/recreated.js';
-import { joinTexts, mapProse, message, type Text } from '../../messages/message.js';
+import { joinTexts, message, safeMessage, type Text } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
 import type { UndeletePorts } from './ports.js';
 import { findTerminating, readNow, readTree } from './present-objects.js';
@@ -111,7 +111,7 @@ async function describeAll(
     const [volume] = await readNow(name === '' ? [] : [`${root}persistentvolumes/${name}`], ports);
     lines.push(...describeMarked(object, volume ? readTree(volume.content) : object.tree));
   }
-  return lines.map((line) => mapProse(line, safeText));
+  return lines;
 }
 
 const listFinalizers = (tree: KubeMap): readonly string[] => textsAt(tree, 'metadata', 'finalizers');
@@ -129,11 +129,11 @@ function describeMarked(object: LivingObject, volume: KubeMap): readonly Text[] 
   const holders = listFinalizers(object.tree).map((name) => `${name}${finalizerEnds.get(name) ?? ''}`);
   const held = holders.length === 0 ? '' : `, and is held by ${holders.join(', ')}`;
   return [
-    message`${object.kind.singular} ${formatName(object)} is being deleted${held}. That cannot be cancelled, and all objects that it owns are deleted with it. When it is gone, run ${onExamined('undelete')}.`,
+    safeMessage`${object.kind.singular} ${formatName(object)} is being deleted${held}. That cannot be cancelled, and all objects that it owns are deleted with it. When it is gone, run ${onExamined('undelete')}.`,
     ...(isDeletedWithClaim(volume)
       ? [
           'Its data is deleted too, unless you run now, with the kubeconfig of this cluster:',
-          `  ${formatRetainCommand(textAt(volume, 'metadata', 'name'))}`,
+          safeMessage`  ${formatRetainCommand(textAt(volume, 'metadata', 'name'))}`,
         ]
       : []),
   ];
@@ -141,7 +141,7 @@ function describeMarked(object: LivingObject, volume: KubeMap): readonly Text[] 
 
 function describeEndingDefinition(kind: ObjectKind, remaining: readonly LivingObject[]): readonly Text[] {
   const name = qualifiedPlural(kind);
-  const start = `the CRD ${name} is still being deleted, and kubectl creates no such object.`;
+  const start = `the CRD ${safeText(name)} is still being deleted, and kubectl creates no such object.`;
   const again = message`When the CRD is gone, run ${onExamined('undelete')} again, and save to a new file.`;
   if (remaining.length === 0) {
     return [message`${start} ${again}`];
@@ -152,11 +152,11 @@ function describeEndingDefinition(kind: ObjectKind, remaining: readonly LivingOb
       ? ` The first ${namedMax} are named here; undelete names the others when these are gone.`
       : '';
   return [
-    `${start} It waits for ${formatCount(remaining.length, 'object')}: ${named.map(formatName).join(', ')}.${more}`,
+    `${start} It waits for ${formatCount(remaining.length, 'object')}: ${safeText(named.map(formatName).join(', '))}.${more}`,
     'Removing their finalizers deletes them, and all objects that they own. To keep what they own, with the kubeconfig of this cluster:',
     '1. Stop their operator, because it may destroy what they manage.',
     '2. Save them:',
-    `  kubectl get ${shellWord(name)} -A -o yaml > ${shellWord(`remaining-${kind.plural}.yaml`)}`,
+    safeMessage`  kubectl get ${shellWord(name)} -A -o yaml > ${shellWord(`remaining-${kind.plural}.yaml`)}`,
     '3. Orphan their dependents, and only then remove their finalizers:',
     ...named.flatMap(formatOrphaning),
     message`4. ${again} Then start the operator.`,
@@ -183,5 +183,7 @@ function formatOrphaning({ kind, tree }: LivingObject): readonly string[] {
     '-p',
     shellWord(JSON.stringify(patch)),
   ]);
-  return orphan === undefined ? [] : [`  ${orphan}${patch.length === 0 ? '' : ` && ${release}`}`];
+  return orphan === undefined
+    ? []
+    : [`  ${safeText(patch.length === 0 ? orphan : `${orphan} && ${release}`)}`];
 }

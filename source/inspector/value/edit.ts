@@ -5,11 +5,9 @@ import { hasMarks } from '../../actions/edit/merge.js';
 import { type Change, findRefusal, type Refusal } from '../../actions/edit/refusal.js';
 import type { WriteRequest } from '../../actions/edit/write-plan.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
-import { safeText } from '../../base/text/safe-text.js';
 import type { StoredValue, ValueContent } from '../../keyspace/values/content.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { renderForCaller } from '../../messages/caller.js';
-import { mapProse } from '../../messages/message.js';
 import type { ShortcutRefusal } from '../keymap/binding.js';
 import { advise, formatRefusal, isRefusal } from '../keymap/refusal.js';
 import { writesForbiddenText } from '../state/session.js';
@@ -125,8 +123,7 @@ const setStage = (state: ValueState, stage: EditStage | undefined): ValueState =
   edit: { ...state.edit, stage },
 });
 
-function refuseChange(state: ValueState, change: Change, { reason, mayBypass }: Refusal): ValueStep {
-  const refusal = { reason: mapProse(reason, safeText), mayBypass };
+function refuseChange(state: ValueState, change: Change, refusal: Refusal): ValueStep {
   return step(setStage(state, { kind: 'refused', change, refusal, draft: undefined }));
 }
 

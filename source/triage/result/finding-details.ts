@@ -4,12 +4,12 @@ import { cellWidth, wrap } from '../../base/text/cells.js';
 import { clockTime } from '../../base/text/quantities.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
 import { commandText } from '../../messages/command-text.js';
-import { mapProse, type Text } from '../../messages/message.js';
+import type { Text } from '../../messages/message.js';
 import { renderPlain } from '../../messages/render.js';
 import { wrapText } from '../../messages/wrap-text.js';
 import { formatFact, listFacts } from '../evidence/facts.js';
 import { createPathShortener, listNewFacts } from './abridge.js';
-import { type Finding, type FindingChange, startSentence } from './finding.js';
+import { type Finding, type FindingChange, startSentence, toSteps } from './finding.js';
 import { type AdviceItem, listCorrectionItems, listRepairItems, type RepairAdvice } from './repair-advice.js';
 
 export interface DetailLine {
@@ -62,8 +62,8 @@ export function listDetailLines(
     : (text: string) => text;
   // The result is not needed: the call records the paths in the title as mentioned.
   shorten(above.join(' '));
-  const wrapAfter = (prefixWidth: number, text: Text) =>
-    text === '' ? [] : wrapText(text, findRoom(prefixWidth), flags, adaptItem !== undefined);
+  const wrapAfter = (prefixWidth: number, text: Text, abridge?: (prose: string) => string) =>
+    text === '' ? [] : wrapText(text, findRoom(prefixWidth), flags, adaptItem !== undefined, abridge);
   return [
     ...(title.includes(`${change?.path} `) ? [] : file.map((text) => ({ prefix: '', text }))),
     ...(change === undefined ? [] : listChangeLines(change, width)),
@@ -80,10 +80,7 @@ export function listDetailLines(
       ...layOut(
         label,
         numberWidth,
-        wrapAfter(
-          numberWidth,
-          mapProse(startSentence(text), (prose) => shorten(prose, true)),
-        ),
+        wrapAfter(numberWidth, startSentence(text), (prose) => shorten(prose, true)),
       ),
       ...pasted.map((line) => ({ prefix: '', text: line, isPasted: true as const })),
       ...shortcuts.map((line) => ({ prefix: commandIndent, text: line, isShortcut: true as const })),
@@ -146,18 +143,6 @@ export function listAdviceItems(
       ...steps.slice(1).map((text) => ({ label: '→', text, commands })),
     ];
   }
-  let place = 0;
-  const places = commands.map(({ step }) => {
-    // The text of a step may have been extended after its command was attached, so a part of it is enough to match.
-    const own = steps.findIndex(
-      (text, index) => index >= place && step !== undefined && renderPlain(text).includes(renderPlain(step)),
-    );
-    place = own < 0 ? steps.length - 1 : own;
-    return place;
-  });
-  return steps.map((text, index) => ({
-    label: steps.length === 1 ? '→' : `${index + 1}.`,
-    text,
-    commands: commands.filter((_, at) => places[at] === index),
-  }));
+  const planned = toSteps(finding);
+  return planned.map((step, index) => ({ ...step, label: planned.length === 1 ? '→' : `${index + 1}.` }));
 }

@@ -5,9 +5,9 @@ import { commandText } from '../../messages/command-text.js';
 import { editProse, joinTexts, type Text } from '../../messages/message.js';
 import { renderText } from '../../messages/render.js';
 import type { TypedCommand } from '../../messages/typed-command.js';
+import type { CauseId } from '../causes/catalogue.js';
 import type { DiffLine } from '../evidence/changes/diff-lines.js';
 import { type Facts, formatFacts } from '../evidence/facts.js';
-import type { CauseId } from '../evidence/start/causes/catalogue.js';
 import { buildTitle, type Title } from '../evidence/title.js';
 import type { LinkId } from './links.js';
 import { isProblem, type Severity, sortWorstFirst } from './severity.js';
@@ -97,8 +97,14 @@ export interface ObjectName {
   readonly name: string;
 }
 
-/** `step` is the text of the step that the command carries out. Without it, the command follows the last step. */
-type StepCommand = TypedCommand & { readonly step?: Text };
+/** `laterSteps` counts the steps after the command's own step. It counts from the end, so that earlier steps can be added. */
+type StepCommand = TypedCommand & { readonly laterSteps?: number };
+
+/** A sentence, and the commands that carry it out. */
+export interface Step {
+  readonly text: Text;
+  readonly commands: readonly TypedCommand[];
+}
 
 export interface FindingChange {
   readonly path: string;
@@ -141,6 +147,31 @@ export type Advice = Pick<Finding, 'next' | 'commands'>;
 
 export const listSteps = (...parts: readonly (Steps | undefined)[]): readonly Text[] =>
   parts.flatMap<Text>((part) => part ?? []).filter((step) => step !== '');
+
+/** Puts each command below its step. Commands without any step get a step without a text. */
+export function toSteps({ next, commands = [] }: Advice): readonly Step[] {
+  const listed = listSteps(next);
+  const texts = listed.length === 0 && commands.length > 0 ? [''] : listed;
+  return texts.map((text, index) => ({
+    text,
+    commands: commands.filter(({ laterSteps = 0 }) => Math.max(0, texts.length - 1 - laterSteps) === index),
+  }));
+}
+
+/** The commands of a step without a text follow the step before it. */
+export function toAdvice(steps: readonly Step[]): Required<Advice> {
+  const countLater = (index: number): number =>
+    steps.slice(index + 1).filter(({ text }) => text !== '').length;
+  return {
+    next: listSteps(steps.map(({ text }) => text)),
+    commands: steps.flatMap(({ commands }, index) => {
+      const laterSteps = countLater(index);
+      return commands.map((command: StepCommand) =>
+        (command.laterSteps ?? 0) === laterSteps ? command : { ...command, laterSteps },
+      );
+    }),
+  };
+}
 
 /** Capitalizes the text, unless it begins with the name of a program or continues a sentence with "and". */
 export const startSentence = <T extends Text>(text: T) =>

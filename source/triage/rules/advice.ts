@@ -2,18 +2,11 @@ import type { SettingPlace } from '../../host/setting-place.js';
 import { isMessage, joinTexts, type Text } from '../../messages/message.js';
 import { placeSettings } from '../../messages/render.js';
 import type { TypedCommand } from '../../messages/typed-command.js';
-import { type Advice, joinSteps, listSteps, type Steps } from '../result/finding.js';
+import { type Advice, joinSteps, listSteps, type Steps, toAdvice, toSteps } from '../result/finding.js';
 
 /** Joins advice that is followed in this order. The commands of a part stay with its last step. */
 export function joinAdvice(...parts: readonly (Steps | Partial<Advice> | undefined)[]): Required<Advice> {
-  const all = parts.map((part) => (isSteps(part) ? { next: part } : { ...part }));
-  return {
-    next: listSteps(...all.map(({ next }) => next)),
-    commands: all.flatMap(({ next, commands = [] }: Partial<Advice>) => {
-      const step = listSteps(next).at(-1);
-      return commands.map((command) => (step === undefined ? command : { step, ...command }));
-    }),
-  };
+  return toAdvice(parts.flatMap((part) => toSteps(isSteps(part) ? { next: part } : { next: '', ...part })));
 }
 
 const isSteps = (value: unknown): value is Steps =>
@@ -21,25 +14,11 @@ const isSteps = (value: unknown): value is Steps =>
 
 export const buildStep = (next: Steps, ...commands: readonly TypedCommand[]): Advice => ({ next, commands });
 
-/** Edits each step, and each command below a step. */
-export function mapAdvice<T extends Advice>(
-  advice: T,
-  write: (text: Text) => Text,
-  edit = (command: TypedCommand): TypedCommand => command,
-): T {
-  const { next, commands } = advice;
-  return {
-    ...advice,
-    next: typeof next === 'string' || isMessage(next) ? write(next) : next.map(write),
-    ...(commands && {
-      commands: commands.map((each) => (each.step ? { ...edit(each), step: write(each.step) } : edit(each))),
-    }),
-  };
-}
-
-/** Writes the settings in the advice as this host has them. */
-export const placeAdvice = <T extends Advice>(advice: T, place: SettingPlace | undefined): T =>
-  mapAdvice(advice, (text) => placeSettings(text, place));
+/** Writes the settings in the advice as an etcd has them that the planner does not know as this host's member. */
+export const placeAdvice = <T extends Advice>(advice: T, place: SettingPlace | undefined): T => ({
+  ...advice,
+  next: listSteps(advice.next).map((text) => placeSettings(text, place)),
+});
 
 /** Puts a condition before the first step. */
 export const prefixSteps = (prefix: string, steps: Steps): Steps =>

@@ -2,7 +2,7 @@ import { findValue } from '../../host/probe-result.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
 import { findRespondingMembers, memberLabel } from '../evidence/cluster/responding-members.js';
 import { findClockProblem } from '../evidence/host/clock.js';
-import { findHostEtcd, findServingOnHost, listLocalViews } from '../evidence/host/own-member.js';
+import { findServingOnHost, listLocalViews } from '../evidence/host/own-member.js';
 import { omitLeftOverMembers } from '../evidence/membership/left-over-members.js';
 import { omitOtherSides } from '../evidence/split-brain/sides.js';
 import type { Chain } from '../result/chain.js';
@@ -10,7 +10,6 @@ import { explainsOtherData } from '../result/consequences.js';
 import { type Finding, isAbout } from '../result/finding.js';
 import { rankLink } from '../result/links.js';
 import { sortWorstFirst } from '../result/severity.js';
-import { placeAdvice } from './advice.js';
 import { isOfPendingEndpoint } from './configuration/changed-files.js';
 import { sameClusterRule } from './data-directories/same-cluster.js';
 import { putMountFirst } from './disk/mount-fault.js';
@@ -28,10 +27,7 @@ import { downgradeJoinWarning } from './membership/joining.js';
 import { leftOverMembersRule } from './membership/left-over-members.js';
 import { explainByPaths } from './peers/path-consequences.js';
 import { type Rule, runRule } from './rule.js';
-import { adviseNewContainers } from './steps/container-settings.js';
-import { adviseForPods } from './steps/pods.js';
-import { addRestartNote } from './steps/restart-note.js';
-import { stopMemberFirst } from './steps/stop-first.js';
+import { planFindings } from './steps/planner.js';
 
 const links = [hostLink, memberLink, peersLink, membershipLink, consensusLink];
 
@@ -74,14 +70,9 @@ function judgeView(evidence: ClusterEvidence): readonly Finding[] {
   const ordered = putMountFirst(
     sortWorstFirst(explainSymptoms(ofRaft, hasResponse ? findings : findings.map(shortenUnknown))),
   );
-  return stopMemberFirst(ordered, ofRaft).map((finding) =>
-    placeAdvice(
-      adviseNewContainers(
-        addRestartNote(adviseForPods(addSuspects(finding, evidence), ofRaft), ofRaft),
-        ofRaft,
-      ),
-      findHostEtcd(evidence)?.settingPlace,
-    ),
+  return planFindings(
+    ordered.map((finding) => addSuspects(finding, evidence)),
+    { etcd: ofRaft },
   );
 }
 

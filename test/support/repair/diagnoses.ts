@@ -5,6 +5,7 @@ import type { Journal } from '../../../source/actions/repair/journal.js';
 import type { Choices, RemedyContext, RemedyStep } from '../../../source/actions/repair/remedy.js';
 import type { HostEtcd } from '../../../source/etcd/distributions/installation.js';
 import type { HostFiles } from '../../../source/host/host-files.js';
+import type { CauseId } from '../../../source/triage/causes/catalogue.js';
 import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
 import { findLocal } from '../../../source/triage/evidence/host/own-member.js';
 import type {
@@ -13,7 +14,6 @@ import type {
   Readiness,
 } from '../../../source/triage/evidence/kubernetes/evidence.js';
 import type { StartCause } from '../../../source/triage/evidence/start/cause.js';
-import type { CauseId } from '../../../source/triage/evidence/start/causes/catalogue.js';
 import type { Finding, FindingCode } from '../../../source/triage/result/finding.js';
 import { hostWith } from '../kubernetes/fake-kubernetes.js';
 import {

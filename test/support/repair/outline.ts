@@ -2,13 +2,23 @@
 
 import assert from 'node:assert/strict';
 import { basename } from 'node:path';
+import { convertCommand } from '../../../source/actions/repair/earlier-journals.js';
 import type { Refusal, Remedy, RemedyStep } from '../../../source/actions/repair/remedy.js';
 import type { TypedCommand } from '../../../source/messages/typed-command.js';
 
 type Answer = Remedy | Refusal | undefined;
 
-export const toRemedy = (answer: Answer): Remedy =>
-  answer !== undefined && 'steps' in answer ? answer : assert.fail(answer?.reason ?? 'no remedy');
+/** Also checks that each command has the operation that its arguments show, because the undo reads only the operation. */
+export function toRemedy(answer: Answer): Remedy {
+  const remedy =
+    answer !== undefined && 'steps' in answer ? answer : assert.fail(answer?.reason ?? 'no remedy');
+  const commands = remedy.steps.map(({ command }) => command).filter(({ program }) => program === 'host');
+  assert.deepEqual(
+    commands,
+    commands.map(({ words }) => convertCommand('', { program: 'host', words })),
+  );
+  return remedy;
+}
 
 export const toRefusal = (answer: Answer): Refusal =>
   answer !== undefined && 'reason' in answer ? answer : assert.fail(answer?.title ?? 'no refusal');

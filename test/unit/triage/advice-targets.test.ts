@@ -13,7 +13,13 @@ import {
 } from '../../../source/messages/typed-command.js';
 import type { KubernetesEvidence } from '../../../source/triage/evidence/kubernetes/evidence.js';
 import { findingJson } from '../../../source/triage/report/finding-json.js';
-import { type Finding, listSteps, nextText } from '../../../source/triage/result/finding.js';
+import {
+  type Finding,
+  listSteps,
+  nextText,
+  toAdvice,
+  toSteps,
+} from '../../../source/triage/result/finding.js';
 import { listDetailLines } from '../../../source/triage/result/finding-details.js';
 import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import { reportOk, toFinding } from '../../../source/triage/rules/rule.js';
@@ -58,7 +64,10 @@ test('kubectl gets the kubeconfig of a master only if the caller can use it', ()
       host: { kind: 'kubeadm', isMaster: true, forbidden: [], ...host },
       kubeconfigs,
     };
-    return nextText(addKubectlTarget(advice, evidence as unknown as KubernetesEvidence), staging);
+    return nextText(
+      toAdvice(addKubectlTarget(toSteps(advice), evidence as unknown as KubernetesEvidence)),
+      staging,
+    );
   };
   const path = '/etc/kubernetes/admin.conf';
   assert.equal(advise({}), `open it: kubectl uncordon w1 --kubeconfig=${path}`);

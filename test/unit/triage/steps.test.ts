@@ -43,12 +43,7 @@ test('each command stands below its own step, also after a condition or a note w
     ...['1. If so, stop it', '     stop', '2. Start it', '     start'],
     '3. Wait. Or leave',
   ]);
-  assert.deepEqual(print({ ...findingOf(['one', 'two']), commands }), [
-    '1. One',
-    '2. Two',
-    '     stop',
-    '     start',
-  ]);
+  assert.deepEqual(print({ ...findingOf('one'), commands }), ['→  One', '     stop', '     start']);
 });
 
 test('JSON and tables have the steps as sentences, in which a program keeps its case', () => {

@@ -4,13 +4,15 @@ import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { type HostEtcd, hasLastingData } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
+import { controlUnits } from '../../../etcd/distributions/steps/operations.js';
 import { controlPlane } from '../../../etcd/distributions/steps/pods.js';
 import { formatUnits, startUnits, stopUnits } from '../../../etcd/distributions/steps/units.js';
 import { findManifestDirectory } from '../../../host/manifests/directory.js';
 import { readIds } from '../../../host/member-data/stored-ids.js';
 import { findValue } from '../../../host/probe-result.js';
 import { readUnitActivity } from '../../../host/units.js';
-import { hostCommand, onExamined, onOtherHost, type TypedCommand } from '../../../messages/typed-command.js';
+import { onExamined, onOtherHost, type TypedCommand } from '../../../messages/typed-command.js';
+import type { CauseId } from '../../../triage/causes/catalogue.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { findDownMember } from '../../../triage/evidence/host/down-member.js';
 import {
@@ -21,7 +23,6 @@ import {
 } from '../../../triage/evidence/host/own-member.js';
 import { nameOwn } from '../../../triage/evidence/host/shared-host.js';
 import type { StartCause } from '../../../triage/evidence/start/cause.js';
-import type { CauseId } from '../../../triage/evidence/start/causes/catalogue.js';
 import type { Finding } from '../../../triage/result/finding.js';
 import { findMountFault } from '../../../triage/single-rules.js';
 import { listOtherViews, nameOwnMember, selectOwnMember } from '../local-members.js';
@@ -133,7 +134,7 @@ export async function restartWithControlPlane(
     const hasKubelet = (await readUnitActivity(host, 'kubelet'))?.isActive === true;
     const kubelet = {
       text: 'Restart the kubelet',
-      command: hostCommand('systemctl', 'try-restart', 'kubelet'),
+      command: controlUnits('try-restart', ['kubelet']),
     };
     return {
       before: stopUnits(units),

@@ -5,6 +5,7 @@ import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import type { HostEffect } from '../../../etcd/distributions/steps/host-effect.js';
+import { findOperation, moveFile } from '../../../etcd/distributions/steps/operations.js';
 import { restartPods } from '../../../etcd/distributions/steps/pods.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { manifestDirectory } from '../../../host/manifests/directory.js';
@@ -37,7 +38,7 @@ export async function restoreManifests(context: RemedyContext): Promise<readonly
     if (copy !== undefined) {
       steps.push(...(steps.length === 0 ? await createDirectoryOf(path, host) : []), {
         text: `Put the manifest of ${program} back`,
-        command: hostCommand('mv', '-n', copy, path),
+        command: moveFile(copy, path, '-n'),
         changes: [copy, path],
         effects: [{ kind: 'installs-manifest', program, file: copy }],
         doneIf: { kind: 'file-exists', path },
@@ -126,7 +127,7 @@ function moveCopies(pod: StaticPodEvidence): readonly RemedyStep[] {
     ...(program === 'kube-apiserver' ? [{ kind: 'restarts-api-server' } as const] : []),
   ];
   return listCopyMoves(pod).map((command) => {
-    const [from = '', to = ''] = command.words.slice(-2);
+    const { from = '', to = '' } = findOperation(command, 'move') ?? {};
     return {
       text: `Move ${safeText(from)} out of the kubelet’s directory`,
       command,

@@ -8,6 +8,7 @@ import { enableUnit } from '../../../etcd/distributions/supervisors/unit.js';
 import { isUnitDisabled } from '../../../host/units.js';
 import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import { adviseOnCause, listBalancerSteps } from '../../../triage/advise.js';
+import type { CauseId } from '../../../triage/causes/catalogue.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { hasQuorum } from '../../../triage/evidence/cluster/quorum.js';
 import {
@@ -31,7 +32,6 @@ import {
 import { listBrokenVoterPaths } from '../../../triage/evidence/peers/broken-paths.js';
 import { listPeerLists } from '../../../triage/evidence/peers/responses.js';
 import { isFrozenOrBlocked, type StartCause } from '../../../triage/evidence/start/cause.js';
-import type { CauseId } from '../../../triage/evidence/start/causes/catalogue.js';
 import { canJoinByStart } from '../../../triage/evidence/start/start-doubt.js';
 import type { Finding } from '../../../triage/result/finding.js';
 import { explainOtherHistory } from '../../plans/effects/host/other-history.js';

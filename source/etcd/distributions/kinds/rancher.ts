@@ -1,3 +1,4 @@
+import { safeText } from '../../../base/text/safe-text.js';
 import { markRestart, message } from '../../../messages/message.js';
 import type { Distribution } from '../distribution.js';
 import {
@@ -21,7 +22,7 @@ function defineRancher(installation: RancherInstallation) {
     isManaged: true,
     rancherProgram: kind,
     uploader: kind,
-    quota: `etcd-arg: quota-backend-bytes=BYTES in ${server?.configFile ?? `/etc/rancher/${kind}/config.yaml`}`,
+    quota: `etcd-arg: quota-backend-bytes=BYTES in ${safeText(server?.configFile ?? `/etc/rancher/${kind}/config.yaml`)}`,
     renewal: {
       ...wordRenewal((it) => message`renew ${it} and restart the control plane${markRestart()}`),
       command: formatRancherRenewal(installation),

@@ -1,4 +1,4 @@
-import { markRestart, message, setting } from '../../../messages/message.js';
+import { markRestart, message, safeMessage, setting } from '../../../messages/message.js';
 import { renderPlain } from '../../../messages/render.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import type { Distribution } from '../distribution.js';
@@ -24,7 +24,7 @@ export function defineService(unit: string | undefined): Distribution {
     ...plain,
     supervise: (member) => superviseUnit(unit, member),
     renewal: { ...renewByHand, command: renderPlain(observeUnit(unit, {}).commands.restart) },
-    quota: message`${setting('quota-backend-bytes')} of ${unit}.service`,
+    quota: safeMessage`${setting('quota-backend-bytes')} of ${unit}.service`,
     canMove: true,
   };
 }

@@ -1,4 +1,4 @@
-import { markRestart, message, setting } from '../../../messages/message.js';
+import { markRestart, message, safeMessage, setting } from '../../../messages/message.js';
 import type { Distribution } from '../distribution.js';
 import type { StatefulSet } from '../installation.js';
 import { describePodJoin } from '../procedures/stateful-set.js';
@@ -13,6 +13,6 @@ export const defineStatefulSet = (set: StatefulSet): Distribution => ({
     (it) =>
       message`renew ${it} in its Secret with the tool that created ${it}, then restart the pod${markRestart()}`,
   ),
-  quota: message`${setting('quota-backend-bytes')} in the StatefulSet ${set.name}`,
+  quota: safeMessage`${setting('quota-backend-bytes')} in the StatefulSet ${set.name}`,
   describeJoin: (host) => describePodJoin(set, host),
 });

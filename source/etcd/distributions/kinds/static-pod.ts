@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { kubeconfigPath } from '../../../host/credentials/kubeadm.js';
 import { manifestDirectory } from '../../../host/manifests/directory.js';
-import { message, setting } from '../../../messages/message.js';
+import { safeMessage, setting } from '../../../messages/message.js';
 import type { ControlPlane, Distribution } from '../distribution.js';
 import { wordRenewal } from '../renewal.js';
 import { endAnyEtcd, superviseStaticPod } from '../supervisors/static-pod.js';
@@ -14,7 +14,7 @@ export const defineStaticPod = (manifest = usualEtcdManifest): Distribution => (
   supervise: (member) => superviseStaticPod(manifest, member),
   isManaged: false,
   renewal: { ...renewByHand, command: endAnyEtcd },
-  quota: message`${setting('quota-backend-bytes')} in ${manifest}`,
+  quota: safeMessage`${setting('quota-backend-bytes')} in ${manifest}`,
 });
 
 export const plainControlPlane: ControlPlane = {

@@ -6,6 +6,7 @@ import { findKeyPath } from '../../../host/credentials/kubeadm.js';
 import type { HostCommand, TypedCommand } from '../../../messages/typed-command.js';
 import { hostCommand, repairCommand, shellCommand } from '../../../messages/typed-command.js';
 import { runsPrograms } from './host-effect.js';
+import { moveFile } from './operations.js';
 import type { RemedyStep } from './remedy-step.js';
 
 /** The advice for certificates of this host that `repair` replaces. */
@@ -62,8 +63,7 @@ export const loadConfiguration = (lines: readonly string[]): HostCommand =>
   hostCommand('sh', '-c', `${printScript} | kubeadm config images list --config=/dev/stdin`, 'sh', ...lines);
 
 /** kubeadm does not overwrite an existing certificate or kubeconfig, so the old file must be moved away first. */
-export const moveAway = (path: string): HostCommand =>
-  hostCommand('mv', '--backup=numbered', path, `${path}.old`);
+export const moveAway = (path: string): HostCommand => moveFile(path, `${path}.old`, '--backup=numbered');
 
 /** @param phase such as `certs`, `etcd-peer` */
 export const runPhase = (...phase: readonly string[]): HostCommand =>

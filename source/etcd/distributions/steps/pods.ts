@@ -1,7 +1,7 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import type { HostCommand } from '../../../messages/typed-command.js';
-import { hostCommand } from '../../../messages/typed-command.js';
 import type { HostEtcd } from '../installation.js';
+import { controlUnits, endProcess } from './operations.js';
 import type { Condition, RemedyStep } from './remedy-step.js';
 
 /** Linux cuts the name of a process to this length. */
@@ -20,18 +20,18 @@ export const matchProgram = (program: string): readonly string[] => [
 /** Spares any other etcd on this host. Exits with code 1 if no etcd has this `--data-dir`. */
 function endMemberCommand(dataDirectory: string): HostCommand {
   const literal = dataDirectory.replaceAll(/[$()*+.?[\\^{|]/gu, String.raw`\$&`);
-  return hostCommand('pkill', ...inHostNetwork, '-f', String.raw`^\S*etcd .*--data-dir=${literal}( |$)`);
+  return endProcess('etcd', ...inHostNetwork, '-f', String.raw`^\S*etcd .*--data-dir=${literal}( |$)`);
 }
 
 /** Exits with code 1 if the program does not run. */
 export function endProgramCommand(program: string): HostCommand {
   // Only etcd has state. An API server without etcd needs a minute for a graceful shutdown.
   const signal = program === 'etcd' ? '-TERM' : '-KILL';
-  return { program: 'host', words: ['pkill', signal, ...matchProgram(program)] };
+  return endProcess(program, signal, ...matchProgram(program));
 }
 
 /** The kubelet keeps its back-off in memory. Its restart leaves running containers alone. */
-export const restartKubeletCommand: HostCommand = hostCommand('systemctl', 'restart', 'kubelet');
+export const restartKubeletCommand: HostCommand = controlUnits('restart', ['kubelet']);
 
 export const controlPlane = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 
@@ -53,7 +53,7 @@ export const restartPods = (programs: readonly string[]): readonly RemedyStep[] 
 /** A step that only waits. Its command does nothing while the kubelet runs. */
 export const waitWithKubelet = (text: string, until: Condition): RemedyStep => ({
   text,
-  command: hostCommand('systemctl', 'start', 'kubelet'),
+  command: controlUnits('start', ['kubelet']),
   until,
 });
 

@@ -68,5 +68,9 @@ export const listStepEffects = ({
 ];
 
 /** An exit code that `repair` accepts must not end the operator's script. */
-export const toCommand = ({ command, acceptedCodes }: RemedyStep): TypedCommand =>
-  acceptedCodes === undefined ? command : shellCommand(formatForRoot(command), '|| true');
+export function toCommand({ command, acceptedCodes }: RemedyStep): TypedCommand {
+  const operation = command.program === 'host' ? command.operation : undefined;
+  return acceptedCodes === undefined
+    ? command
+    : { ...shellCommand(formatForRoot(command), '|| true'), ...(operation && { operation }) };
+}

@@ -2,12 +2,10 @@
 
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { hostCommand } from '../../../messages/typed-command.js';
+import { controlUnits, findOperation } from './operations.js';
 import type { RemedyStep } from './remedy-step.js';
 
 export const formatUnits = (units: readonly string[]): string => formatList(units.map(safeText));
-
-const stopWords = ['systemctl', 'stop', '--no-block'] as const;
 
 /** systemd must not restart a program while etcd's data is replaced, because a unit that wants etcd would start it. */
 export const stopUnits = (units: readonly string[] = []): readonly RemedyStep[] =>
@@ -16,22 +14,23 @@ export const stopUnits = (units: readonly string[] = []): readonly RemedyStep[] 
     : [
         {
           text: `Stop ${formatUnits(units)}`,
-          command: hostCommand(...stopWords, ...units),
+          command: controlUnits('stop', units, '--no-block'),
           effects: [{ kind: 'restarts-api-server' }],
         },
         // These programs have no state.
         {
           text: 'End their processes, because an API server can take a minute to shut down',
-          command: hostCommand('systemctl', 'kill', '--kill-who=main', '--signal=KILL', ...units),
+          command: controlUnits('kill', units, '--kill-who=main', '--signal=KILL'),
           acceptedCodes: [1],
         },
       ];
 
 /** Lists the units that the steps of `stopUnits` among these steps stop. */
 export const listStoppedUnits = (steps: readonly RemedyStep[]): readonly string[] =>
-  steps.flatMap(({ command: { words } }) =>
-    words.slice(0, stopWords.length).join() === stopWords.join() ? words.slice(stopWords.length) : [],
-  );
+  steps.flatMap(({ command }) => {
+    const operation = findOperation(command, 'control-units');
+    return operation?.verb === 'stop' && operation.isQueued ? operation.units : [];
+  });
 
 /** Also restarts a unit that runs, such as after a reboot in the middle of a repair. */
 export const startUnits = (units: readonly string[] = []): readonly RemedyStep[] =>
@@ -40,13 +39,13 @@ export const startUnits = (units: readonly string[] = []): readonly RemedyStep[]
     : [
         {
           text: `Reset the start limit of ${formatUnits(units)}`,
-          command: hostCommand('systemctl', 'reset-failed', ...units),
+          command: controlUnits('reset-failed', units),
           // systemd unloads a stopped unit that has not failed.
           acceptedCodes: [1],
         },
         // Without --no-block, systemctl may wait until the API server has reached etcd.
         {
           text: `Start ${formatUnits(units)}`,
-          command: hostCommand('systemctl', 'restart', '--no-block', ...units),
+          command: controlUnits('restart', units, '--no-block'),
         },
       ];

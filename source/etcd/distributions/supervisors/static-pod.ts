@@ -1,5 +1,6 @@
 import { findParkingPath } from '../../../host/manifests/directory.js';
-import { hostCommand, shellCommand } from '../../../messages/typed-command.js';
+import { shellCommand } from '../../../messages/typed-command.js';
+import { moveFile } from '../steps/operations.js';
 import { endEtcdCommand, endProgram, matchProgram, restartKubelet } from '../steps/pods.js';
 import type { Condition, RemedyStep } from '../steps/remedy-step.js';
 import type { Kubelet, SupervisedMember, Supervisor } from './supervisor.js';
@@ -29,13 +30,13 @@ export function superviseStaticPod(manifest: string, member: SupervisedMember): 
   const end = { ...endProgram('etcd'), command: endEtcdCommand(member) };
   const park: RemedyStep = {
     ...stopping,
-    command: hostCommand('mv', manifest, parked),
+    command: moveFile(manifest, parked),
     changes: [manifest, parked],
     doneIf: { kind: 'file-missing', path: manifest },
   };
   const putBack: RemedyStep = {
     text: 'Put the manifest of etcd back',
-    command: hostCommand('mv', '-n', parked, manifest),
+    command: moveFile(parked, manifest, '-n'),
     changes: [parked, manifest],
     // A manifest that an earlier step has parked is the one that runs now.
     ...(member.parkedManifest !== undefined && {

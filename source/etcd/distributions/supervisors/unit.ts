@@ -6,6 +6,7 @@ import {
   shellCommand,
   type TypedCommand,
 } from '../../../messages/typed-command.js';
+import { controlUnits } from '../steps/operations.js';
 import { restartPods } from '../steps/pods.js';
 import type { Condition, RemedyStep } from '../steps/remedy-step.js';
 import {
@@ -19,7 +20,7 @@ import {
 
 export const reloadUnits: RemedyStep = {
   text: 'Reload the units',
-  command: hostCommand('systemctl', 'daemon-reload'),
+  command: controlUnits('daemon-reload', []),
 };
 
 /** @param lines settings of `[Service]`, without quotes or `%` */
@@ -39,14 +40,14 @@ export function superviseUnit(unit: string, member: SupervisedMember): Superviso
     ...(member.needsReload ? [reloadUnits] : []),
     {
       text: 'Reset the start limit of etcd',
-      command: hostCommand('systemctl', 'reset-failed', unit),
+      command: controlUnits('reset-failed', [unit]),
       // systemd unloads a stopped unit that has not failed.
       acceptedCodes: [1],
     },
     // Without --no-block, systemctl waits until etcd has a quorum.
     {
       text: 'Start etcd',
-      command: hostCommand('systemctl', 'restart', '--no-block', unit),
+      command: controlUnits('restart', [unit], '--no-block'),
       ...starting,
       until,
     },
@@ -55,7 +56,7 @@ export function superviseUnit(unit: string, member: SupervisedMember): Superviso
     ...observeUnit(unit, member),
     etcdUnit: unit,
     isRepairable: true,
-    stop: () => [{ ...stopping, command: hostCommand('systemctl', 'stop', unit) }],
+    stop: () => [{ ...stopping, command: controlUnits('stop', [unit]) }],
     start,
     wake: start,
     restart: start,
@@ -68,14 +69,14 @@ export const observeUnit = (unit: string, member: SupervisedMember) => ({
   commands: {
     status: hostCommand('systemctl', 'status', unit),
     log: hostCommand('journalctl', '-u', unit, '-n', '100'),
-    restart: hostCommand('systemctl', 'restart', unit),
+    restart: controlUnits('restart', [unit]),
   },
   log: { kind: 'journal', unit, file: findLogOutput(member) } as const,
 });
 
 export const enableUnit = (unit: string): RemedyStep => ({
   text: `Enable ${safeText(unit)}.service`,
-  command: hostCommand('systemctl', 'enable', unit),
+  command: controlUnits('enable', [unit]),
 });
 
 export const showJournal = (unit: string, isHere = true): TypedCommand => ({
@@ -97,14 +98,12 @@ export function superviseProgram(
   observed: Omit<Supervisor, keyof typeof noSteps>,
   endEtcd?: HostCommand,
 ): Supervisor {
-  const stopUnit = hostCommand('systemctl', 'stop', unit);
+  const stopUnit = controlUnits('stop', [unit]);
   const stop = () => [
     ...(endEtcd === undefined ? [] : [{ text: 'Stop the program that runs etcd', command: stopUnit }]),
     { ...stopping, command: endEtcd ?? stopUnit },
   ];
-  const start = () => [
-    { text: 'Start etcd', command: hostCommand('systemctl', 'start', '--no-block', unit) },
-  ];
+  const start = () => [{ text: 'Start etcd', command: controlUnits('start', [unit], '--no-block') }];
   return {
     ...noSteps,
     ...observed,

@@ -1,5 +1,6 @@
 import { message } from '../../../messages/message.js';
 import { hostCommand } from '../../../messages/typed-command.js';
+import { controlUnits } from '../steps/operations.js';
 import type { SupervisedMember, Supervisor } from './supervisor.js';
 import { findLogOutput, noSteps, showLogFile } from './supervisor.js';
 
@@ -21,6 +22,6 @@ export const remoteSupervisor: Supervisor = {
   commands: {
     status: message`${hostCommand('systemctl', 'status', 'etcd')}, or ${hostCommand('crictl', 'ps', '-a', '--name', 'etcd')}`,
     log: message`${hostCommand('journalctl', '-u', 'etcd')}, or /var/log/pods/*etcd*/etcd/*.log`,
-    restart: message`${hostCommand('systemctl', 'restart', 'etcd')}, or stop its container: the kubelet starts it again`,
+    restart: message`${controlUnits('restart', ['etcd'])}, or stop its container: the kubelet starts it again`,
   },
 };

@@ -10,10 +10,10 @@ import {
   type Run,
   readFailure,
 } from '../../../host/logs/runs.js';
+import { fatalMessages, waitingMessages } from '../../causes/etcd.js';
+import { matchesMessage } from '../../causes/known-cause.js';
 import { citeLine } from '../../evidence/facts.js';
 import { findCause, type LastRun, type StartCause } from '../../evidence/start/cause.js';
-import { fatalMessages, waitingMessages } from '../../evidence/start/causes/etcd.js';
-import { matchesMessage } from '../../evidence/start/causes/known-cause.js';
 import { listLastDistinct } from './repeated-error.js';
 
 export const isKill = (end: RunEnd | undefined): boolean => end?.reason === 'signal' && end.signal === 'KILL';

@@ -13,9 +13,9 @@ import type { Run } from '../../../host/logs/runs.js';
 import { findMountOf, listMounts } from '../../../host/mount-tables.js';
 import { resolveLinks } from '../../../host/resolve-links.js';
 import { findUnitSetting } from '../../../host/systemd/find-setting.js';
+import { kernelMessages } from '../../causes/host.js';
 import { citeLine, listFacts } from '../../evidence/facts.js';
 import { findCause, type StartCause } from '../../evidence/start/cause.js';
-import { kernelMessages } from '../../evidence/start/causes/host.js';
 
 const slackMs = 2_000;
 

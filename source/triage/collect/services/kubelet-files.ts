@@ -13,8 +13,8 @@ import { HostReader } from '../../../host/host-reader.js';
 import { flagsFile } from '../../../host/kubelet/kubeadm-paths.js';
 import { findKubeletKubeconfig, parseBoolean, readKubeletSettings } from '../../../host/kubelet/settings.js';
 import { readContainerdFiles } from '../../../host/runtime-files.js';
+import { kubeletMessages } from '../../causes/host.js';
 import { buildCause, type StartCause } from '../../evidence/start/cause.js';
-import { kubeletMessages } from '../../evidence/start/causes/host.js';
 
 /** The path of the socket at which the kubelet expects the container runtime. */
 export async function findRuntimeSocket(host: HostFiles): Promise<string | undefined> {

@@ -5,6 +5,7 @@ import { dropPeriod } from '../../../base/text/sentence.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { type HostFiles, machineHostFiles } from '../../../host/host-files.js';
 import { findSecondWal } from '../../../host/member-data/second-wal.js';
+import type { CauseId } from '../../causes/catalogue.js';
 import { chainFacts, findLogLine, mapObservations } from '../../evidence/facts.js';
 import {
   type Examination,
@@ -13,7 +14,6 @@ import {
   needsReplacementData,
   type StartCause,
 } from '../../evidence/start/cause.js';
-import type { CauseId } from '../../evidence/start/causes/catalogue.js';
 import { createUnknownCause } from '../../evidence/start/last-lines.js';
 import { checkWitnesses, type Dismissal, describeDismissal } from '../../evidence/start/witness.js';
 import { examineConfiguration } from '../configuration/examine-configuration.js';

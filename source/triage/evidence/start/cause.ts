@@ -1,11 +1,16 @@
 import type { ManifestProof } from '../../../host/last-run/last-run.js';
 import type { Entry } from '../../../host/logs/entry.js';
 import { quoteLine } from '../../../host/logs/quote.js';
+import { type CauseId, type CauseTrait, knownCauses } from '../../causes/catalogue.js';
+import {
+  type Catalogue,
+  type KnownCause,
+  type KnownMessage,
+  matchesMessage,
+} from '../../causes/known-cause.js';
 import { citeLine, type Facts } from '../facts.js';
 import type { PeerTable } from '../peers/evidence.js';
 import type { Title } from '../title.js';
-import { type CauseId, type CauseTrait, knownCauses } from './causes/catalogue.js';
-import { type Catalogue, type KnownCause, type KnownMessage, matchesMessage } from './causes/known-cause.js';
 import type { CauseDetails } from './details.js';
 import type { Dismissal, RequiredFact, Witness } from './witness.js';
 

@@ -6,6 +6,7 @@ import { parseInitialCluster, sharesUrl } from '../../../etcd/connect/members/me
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { findValue } from '../../../host/probe-result.js';
+import { fatalMessages } from '../../causes/etcd.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import { findVoters, namesOf } from '../cluster/responding-members.js';
 import { findHostEtcd, findLocal, findMemberOnHost, isManagedCluster } from '../host/own-member.js';
@@ -13,7 +14,6 @@ import { listBrokenPaths } from '../peers/broken-paths.js';
 import type { OwnCalls } from '../peers/evidence.js';
 import { findPeerRow, findPeerTable } from '../peers/responses.js';
 import type { StartCause } from './cause.js';
-import { fatalMessages } from './causes/etcd.js';
 import {
   type Addition,
   findAddition,

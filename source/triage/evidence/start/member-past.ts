@@ -3,12 +3,12 @@
 import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import { findValue } from '../../../host/probe-result.js';
+import type { CauseId } from '../../causes/catalogue.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { isListedAsNew, quorumSize } from '../cluster/responding-members.js';
 import { hasNoWrites } from '../data-directories/own-data.js';
 import { findHostEtcd, findLocal, findMemberOnHost } from '../host/own-member.js';
 import { listPeerLists, type PeerList } from '../peers/responses.js';
-import type { CauseId } from './causes/catalogue.js';
 
 /**
  * - `lost`: the member or its cluster has run.

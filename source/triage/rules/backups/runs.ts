@@ -1,5 +1,6 @@
 import { formatAge, secondMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { controlUnits } from '../../../etcd/distributions/steps/operations.js';
 import type { BackupRun } from '../../../host/jobs/last-run.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import { type BackupUnit, findRunFault } from '../../evidence/backups/runs.js';
@@ -55,7 +56,7 @@ export function judgeBackupUnits(evidence: ClusterEvidence): readonly Verdict<'b
           'read the log of the job, and correct the cause',
           hostCommand('journalctl', '-u', name, '-n', '20'),
         ),
-        buildStep('run the job again', hostCommand('systemctl', 'start', name)),
+        buildStep('run the job again', controlUnits('start', [name])),
       ),
     };
   });

@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { controlUnits } from '../../../etcd/distributions/steps/operations.js';
 import { restartKubeletCommand } from '../../../etcd/distributions/steps/pods.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand } from '../../../messages/typed-command.js';
@@ -56,7 +57,7 @@ const buildCorrection = (text: string, missing: readonly MissingLines[] = []): C
 const restartService = (unit: string): Advice =>
   unit === 'kubelet'
     ? buildStep('restart the kubelet', restartKubeletCommand)
-    : buildStep(`restart ${unit}`, hostCommand('systemctl', 'restart', unit));
+    : buildStep(`restart ${unit}`, controlUnits('restart', [unit]));
 
 export function adviseOnFile(path: string, fault: FileFault): Advice {
   if (fault.kind === 'wrong-settings') {

@@ -3,13 +3,9 @@
 import { posix } from 'node:path';
 import { formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { controlUnits } from '../../../etcd/distributions/steps/operations.js';
 import { joinTexts, listParts, message, type Text } from '../../../messages/message.js';
-import {
-  hostCommand,
-  onThisHost,
-  repairCommand,
-  type TypedCommand,
-} from '../../../messages/typed-command.js';
+import { onThisHost, repairCommand, type TypedCommand } from '../../../messages/typed-command.js';
 import {
   type Change,
   type Changes,
@@ -306,10 +302,7 @@ function adviseCorrection({ cause }: Finding, change: FileChange): Advice | unde
   return unit !== undefined && isVague
     ? {
         next: [`correct ${locate(change)}`, `restart ${unit === 'kubelet' ? 'the kubelet' : unit}`],
-        commands: [
-          ...(isUnit ? [hostCommand('systemctl', 'daemon-reload')] : []),
-          hostCommand('systemctl', 'restart', unit),
-        ],
+        commands: [...(isUnit ? [controlUnits('daemon-reload', [])] : []), controlUnits('restart', [unit])],
       }
     : undefined;
 }

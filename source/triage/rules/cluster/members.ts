@@ -37,7 +37,7 @@ import { buildSubject, type Codes, defineRule, reportOk, reportUnknown, type Ver
 import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from '../start/down-member.js';
 import { describeLocalDown } from '../start/local-starts.js';
 import { reopenTunnel } from '../steps/advised-commands.js';
-import { commandsOf, describeFirstChecks } from '../steps/member-commands.js';
+import { appendRestart, commandsOf, describeFirstChecks } from '../steps/member-commands.js';
 import { clusterCodes, judgeClusters } from './other-clusters.js';
 import {
   describeFailures,
@@ -374,7 +374,7 @@ function judgeAdvertised(evidence: ClusterEvidence): readonly EndpointVerdict[] 
       title: `${formatList(names)} ${isOne ? 'advertises' : 'advertise'} ${formatList(urls)}, which points each client to its own host`,
       why: 'clients that use the member list, such as etcdscope, cannot reach members on other hosts',
       evidence: 'client URLs in the member list',
-      next: message`set ${setting('advertise-client-urls')} to the address of the member’s own host and restart it, one member at a time: ${commandsOf(evidence, wrong).restart}. Until then, name every member with --endpoints`,
+      next: message`set ${setting('advertise-client-urls')} to the address of the member’s own host and ${appendRestart('restart it, one member at a time', evidence, wrong)}. Until then, name every member with --endpoints`,
     },
   ];
 }

@@ -1,7 +1,7 @@
 import { parseVersion, type Version } from '../../../../node-core/shared/etcd-version.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { markRestart, message, type RestartMark } from '../../../messages/message.js';
+import { type Mark, markRestart, message } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import { type Defect, findDefects, findFixedVersion } from '../../evidence/cluster/defects.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
@@ -209,7 +209,7 @@ function judgeUpgrade(all: readonly Running[], oldest: number, newest: number): 
 const namesOf = (all: readonly RespondingMember[]): string =>
   formatList(all.map(({ member }) => memberLabel(member)));
 
-const markMembers = (all: readonly RespondingMember[]): RestartMark =>
+const markMembers = (all: readonly RespondingMember[]): Mark =>
   markRestart(all.map(({ member }) => memberLabel(member)));
 
 const versionsText = (all: readonly RespondingMember[]): string =>

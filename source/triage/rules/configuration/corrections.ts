@@ -1,8 +1,5 @@
-import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
-import { mapProse } from '../../../messages/message.js';
 import type { ConfigurationDetails } from '../../evidence/configuration/details.js';
-import { listSteps } from '../../result/finding.js';
 import type { Adviser, CauseAdvice, CorrectionTable } from '../start/cause-advice.js';
 import { certificateCorrections } from './corrections/certificates.js';
 import { fileCorrections } from './corrections/files.js';
@@ -18,13 +15,12 @@ const corrections: CorrectionTable<ConfigurationDetails> = {
   ...processCorrections,
 };
 
-/** The details have names and paths from this host's files, so the advice is escaped here. */
+/** The details have names and paths from this host's files, so each correction uses `safeMessage` or `safeText`. */
 export function adviseOnConfiguration(
   details: ConfigurationDetails,
   etcd: HostEtcd | undefined,
 ): CauseAdvice {
   const adviser = corrections[details.kind] as Adviser<ConfigurationDetails>;
   const given = typeof adviser === 'function' ? adviser(details, etcd) : adviser;
-  const advice = typeof given === 'object' && 'next' in given ? given : { next: given };
-  return { ...advice, next: listSteps(advice.next).map((step) => mapProse(step, safeText)) };
+  return typeof given === 'object' && 'next' in given ? given : { next: given };
 }

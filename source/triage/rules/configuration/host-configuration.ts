@@ -3,10 +3,11 @@ import { formatList } from '../../../base/text/format-list.js';
 import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { controlUnits } from '../../../etcd/distributions/steps/operations.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { findValue } from '../../../host/probe-result.js';
 import { markRestart, message, setting } from '../../../messages/message.js';
-import { hostCommand, onExamined, onOtherHost, onThisHost } from '../../../messages/typed-command.js';
+import { onExamined, onOtherHost, onThisHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { listRequiredUnstartedVoters } from '../../evidence/cluster/quorum.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
@@ -29,6 +30,7 @@ import { buildStep, joinAdvice } from '../advice.js';
 import { findMountFault } from '../disk/mount-fault.js';
 import { type Codes, defineRule, reportOk, type Verdict } from '../rule.js';
 import { adviseOnCause } from '../start/correction.js';
+import { locateAfterStop } from '../steps/stop-first.js';
 
 const codes = {
   'clear-text-client-url': {
@@ -204,7 +206,8 @@ function judgeForcedCluster(evidence: ClusterEvidence): Verdict<Code> | undefine
     return undefined;
   }
   const member = findMemberOnHost(evidence);
-  const files = formatList(etcd.forceNewClusterIn.map((path) => safeText(path))) || 'its configuration';
+  const nameFiles = (locate = (path: string) => path): string =>
+    safeText(formatList(etcd.forceNewClusterIn?.map(locate) ?? [])) || 'its configuration';
   const isAlone = evidence.membership.known && evidence.members.every((each) => each === member);
   const isInUnit = etcd.forceNewClusterIn.some((path) => path.includes('/systemd/'));
   return {
@@ -213,10 +216,10 @@ function judgeForcedCluster(evidence: ClusterEvidence): Verdict<Code> | undefine
     subject: member === undefined ? wholeCluster : memberLabel(member),
     title: `force-new-cluster is set for ${nameOwn(evidence, 'the etcd of this host')}`,
     why: `each start with this flag removes all other members from this member’s cluster${isAlone ? ', including members that are added later' : ': they stop, or continue as a second cluster'}`,
-    evidence: `it is set in ${files}`,
+    evidence: `it is set in ${nameFiles()}`,
     next:
       distributionOf(etcd.installation).forcedClusterAdvice ??
-      message`remove ${etcd.container ? setting('force-new-cluster') : 'it'} from ${files} before etcd starts again${isInUnit ? message`, then reload the units: ${hostCommand('systemctl', 'daemon-reload')}` : ''}`,
+      message`remove ${etcd.container ? setting('force-new-cluster') : 'it'} from ${nameFiles((path) => locateAfterStop(path, evidence))} before etcd starts again${isInUnit ? message`, then reload the units: ${controlUnits('daemon-reload', [])}` : ''}`,
   };
 }
 

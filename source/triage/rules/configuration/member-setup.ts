@@ -25,7 +25,7 @@ import type { Advice } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { describeCorrection } from '../start/correction.js';
-import { commandsOf } from '../steps/member-commands.js';
+import { appendRestart } from '../steps/member-commands.js';
 import { describeStop, triageAgain } from '../steps/stop-first.js';
 
 const consequences = {
@@ -157,7 +157,7 @@ function adviseOnSetup(
   return cause.details?.kind === 'foreign-address'
     ? {
         why: 'clients that use that address reach the other member',
-        ...joinAdvice(correction, message`restart etcd: ${commandsOf(evidence).restart}`),
+        ...joinAdvice(correction, appendRestart('restart etcd', evidence)),
       }
     : { why, ...correction };
 }

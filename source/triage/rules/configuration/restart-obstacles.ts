@@ -17,7 +17,7 @@ import { isOfCertificate } from '../../evidence/start/cause.js';
 import { type Finding, listSteps } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { describeCorrection } from '../start/correction.js';
-import { commandsOf } from '../steps/member-commands.js';
+import { appendRestart, commandsOf } from '../steps/member-commands.js';
 
 /** `title` follows "m1 cannot be restarted now: ". */
 export type Obstacle = Pick<Finding, 'title' | 'why' | 'evidence' | 'next' | 'commands'>;
@@ -40,7 +40,7 @@ export function listRestartObstacles(evidence: ClusterEvidence): readonly Obstac
 export const adviseRestart = (evidence: ClusterEvidence, step: string): readonly Text[] =>
   listSteps(
     findLocal(evidence)?.etcd?.needsReload ? message`reload the units: ${reloadUnits.command}` : undefined,
-    message`${step}: ${commandsOf(evidence).restart}`,
+    appendRestart(step, evidence),
   );
 
 function judgeDirectories(evidence: ClusterEvidence): Obstacle | undefined {

@@ -1,8 +1,6 @@
 /** Joins the judgements of a host with several members. The rules run once for each, and know only "this host's member". */
 
 import { describeRunner } from '../../../etcd/distributions/runner-name.js';
-import { mapCommands } from '../../../messages/message.js';
-import type { TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { formatFacts, listFacts } from '../../evidence/facts.js';
@@ -13,9 +11,7 @@ import type { Link } from '../../result/chain.js';
 import { type Finding, isAbout, wholeCluster } from '../../result/finding.js';
 import type { LinkId } from '../../result/links.js';
 import { isProblem, sortWorstFirst } from '../../result/severity.js';
-import { mapAdvice } from '../advice.js';
 import { listStartable } from '../start/local-starts.js';
-import { aimAtMember } from '../steps/select-member.js';
 
 /**
  * Keeps the findings of a local rule for each installation. For any other rule and subject, one view decides: the view
@@ -48,7 +44,7 @@ export function joinLocalFindings(
 const mayRestoreQuorum = (view: ClusterEvidence): boolean =>
   !hasQuorum(view) && listStartable(view)[0]?.view.focus === view.focus;
 
-/** Names the container, unit or process of each local member that a problem is about, and selects the member in its commands. */
+/** Names the container, unit or process of each local member that a problem is about. */
 function addMember(finding: Finding, view: ClusterEvidence): Finding {
   const { key, etcd } = findLocal(view) ?? {};
   if (etcd === undefined || !isProblem(finding.severity)) {
@@ -60,9 +56,8 @@ function addMember(finding: Finding, view: ClusterEvidence): Finding {
     const runner = member && describeRunner(member);
     return runner === undefined || facts.includes(runner) ? [] : `${nameLocal(each)}: ${runner}`;
   });
-  const select = (command: TypedCommand): TypedCommand => aimAtMember(command, etcd);
   return {
-    ...mapAdvice(finding, (text) => mapCommands(text, select), select),
+    ...finding,
     evidence: listFacts(runners, finding.evidence),
     installation: key,
   };

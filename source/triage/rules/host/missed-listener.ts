@@ -3,6 +3,7 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { markControl } from '../../../etcd/distributions/printed-steps.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { reloadUnits } from '../../../etcd/distributions/supervisors/unit.js';
 import { isLoopback, isLoopbackUrl } from '../../../host/network/address-syntax.js';
@@ -88,6 +89,10 @@ function adviseRestart(etcd: HostEtcd | undefined): Advice | undefined {
   const { etcdUnit, manifest, restart } = supervisorOf(etcd);
   const reload = etcdUnit === undefined ? [] : [reloadUnits.command];
   return manifest === undefined
-    ? buildStep(message`restart etcd${markRestart()}`, ...reload, ...restart().map(({ command }) => command))
+    ? buildStep(
+        message`restart etcd${markRestart()}`,
+        ...reload,
+        ...restart().map(({ command }) => (etcd ? markControl(command, 'start', etcd) : command)),
+      )
     : undefined;
 }

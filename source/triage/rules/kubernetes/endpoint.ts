@@ -1,6 +1,7 @@
 /** Judges an endpoint that fails although an API server is ready. Without a ready server, its failure is only a symptom. */
 
 import { safeText } from '../../../base/text/safe-text.js';
+import { controlUnits } from '../../../etcd/distributions/steps/operations.js';
 import type { RemedyStep } from '../../../etcd/distributions/steps/remedy-step.js';
 import { enableUnit, showService } from '../../../etcd/distributions/supervisors/unit.js';
 import { kubeconfigPath } from '../../../host/credentials/kubeadm.js';
@@ -185,10 +186,10 @@ export function listBalancerSteps(evidence: KubernetesEvidence): readonly Remedy
   }
   return faulty.flatMap(({ name, state, isDisabled }) =>
     state === 'frozen'
-      ? [{ text: `Resume ${name}`, command: hostCommand('systemctl', 'kill', '--signal=CONT', name) }]
+      ? [{ text: `Resume ${name}`, command: controlUnits('kill', [name], '--signal=CONT') }]
       : [
           ...(isDisabled ? [enableUnit(name)] : []),
-          { text: `Start ${name}`, command: hostCommand('systemctl', 'start', name) },
+          { text: `Start ${name}`, command: controlUnits('start', [name]) },
         ],
   );
 }

@@ -1,5 +1,6 @@
 import { formatCount, minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { controlUnits } from '../../../etcd/distributions/steps/operations.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import {
@@ -102,7 +103,7 @@ function judgeOwnNode(evidence: KubernetesEvidence): KubernetesVerdict<Code> | u
     ...joinAdvice(
       buildStep(
         'unless this host was removed on purpose, restart the kubelet',
-        hostCommand('systemctl', 'restart', 'kubelet'),
+        controlUnits('restart', ['kubelet']),
       ),
       'restore the labels and taints of the Node',
     ),

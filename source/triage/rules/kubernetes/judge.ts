@@ -13,9 +13,7 @@ import {
 import { adviseClockFirst } from '../host/clock.js';
 import { judgeLink } from '../link.js';
 import { type KubernetesVerdict, type Rule, runRule } from '../rule.js';
-import { addKubectlTarget } from '../steps/kubectl-target.js';
-import { addRestartNote } from '../steps/restart-note.js';
-import { stopMemberFirst } from '../steps/stop-first.js';
+import { planFindings } from '../steps/planner.js';
 import { kubernetesRules } from './kubernetes-rules.js';
 import { apiServerLink, controllersLink, endpointLink, essentialsLink } from './links.js';
 import { isUnreadable } from './reading.js';
@@ -38,10 +36,8 @@ export function judgeKubernetes(evidence: KubernetesEvidence): readonly Finding[
       return { place, rank: rankLink(link), finding: adviseClockFirst(finding, clock) };
     })
     .toSorted((a, b) => a.rank - b.rank || a.place - b.place)
-    .map(({ finding }) => addKubectlTarget(addSuspects(finding, evidence), evidence));
-  return stopMemberFirst(sortWorstFirst(findings), evidence.etcd, true).map((finding) =>
-    addRestartNote(finding, evidence.etcd),
-  );
+    .map(({ finding }) => addSuspects(finding, evidence));
+  return planFindings(sortWorstFirst(findings), { etcd: evidence.etcd, kubernetes: evidence });
 }
 
 export const buildKubernetesChain = (evidence: KubernetesEvidence, findings: readonly Finding[]): Chain =>

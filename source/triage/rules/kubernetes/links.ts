@@ -6,7 +6,7 @@ import { isHostApiServerDown } from '../../evidence/kubernetes/host-state.js';
 import { serviceText } from '../../evidence/kubernetes/names.js';
 import type { Proof } from '../../result/chain.js';
 import { nothingToCheck, proven, unchecked } from '../link.js';
-import { hasOtherApiServer } from './host/api-server.js';
+import { hasOtherApiServer } from './host/api-server-fault.js';
 
 export const apiServerLink = {
   id: 'api-server',

@@ -8,7 +8,7 @@ import { thisHost } from '../../evidence/kubernetes/names.js';
 import type { Finding } from '../../result/finding.js';
 import { isKubernetesLink, type LinkId } from '../../result/links.js';
 import { judgeRestarts } from './api-server.js';
-import { hasOtherApiServer } from './host/api-server.js';
+import { hasOtherApiServer } from './host/api-server-fault.js';
 import { judgeAccess } from './host/kubeconfigs.js';
 
 export function addSuspects<Found extends Finding>(finding: Found, evidence: KubernetesEvidence): Found {

@@ -1,10 +1,10 @@
 import { formatAge, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { controlUnits } from '../../../etcd/distributions/steps/operations.js';
 import { addDropIn } from '../../../etcd/distributions/supervisors/unit.js';
 import type { UnitLimit } from '../../../host/logs/run-end.js';
 import { findValue } from '../../../host/probe-result.js';
 import { markRestart, message } from '../../../messages/message.js';
-import { hostCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findRestartCost } from '../../evidence/cluster/restart-cost.js';
@@ -73,7 +73,7 @@ function judgeUnitLimit(evidence: ClusterEvidence): readonly Verdict<'unit-ends-
           ? `restart the unit later. For now, ${cost.reason}`
           : buildStep(
               message`restart the unit, on one host at a time${markRestart()}`,
-              hostCommand('systemctl', 'restart', unit.name),
+              controlUnits('restart', [unit.name]),
             ),
       ),
     },

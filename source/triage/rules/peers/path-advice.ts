@@ -5,8 +5,10 @@ import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
+import { controlUnits } from '../../../etcd/distributions/steps/operations.js';
 import { markRestart, message, setting, type Text } from '../../../messages/message.js';
 import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-command.js';
+import { knownCauses } from '../../causes/catalogue.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
@@ -19,10 +21,9 @@ import {
 } from '../../evidence/peers/broken-paths.js';
 import type { DialError, MemberAccess, OwnRow } from '../../evidence/peers/evidence.js';
 import { findPeerTable } from '../../evidence/peers/responses.js';
-import { knownCauses } from '../../evidence/start/causes/catalogue.js';
 import { joinAdvice } from '../advice.js';
 import { adviseOpening, formatPorts } from '../steps/firewall-advice.js';
-import { commandsOf } from '../steps/member-commands.js';
+import { appendRestart } from '../steps/member-commands.js';
 import { adviseUnblocking } from '../steps/unblock-advice.js';
 import { adviseOnCertificates, adviseOnHangUp, adviseOnSource } from './certificate-advice.js';
 import type { PathAdvice, Subject } from './path-subject.js';
@@ -154,7 +155,7 @@ function adviseOnOwnPort(subject: Subject, closure: NonNullable<OwnRow['closure'
     case 'not-listening':
       return {
         title,
-        next: message`add ${safeText(group[0].url)}, the peer URL in the member list, to ${listenPeerUrls}, and restart etcd: ${commandsOf(evidence).restart}`,
+        next: message`add ${safeText(group[0].url)}, the peer URL in the member list, to ${listenPeerUrls}, and ${appendRestart('restart etcd', evidence)}`,
       };
     case 'other-address':
       return {
@@ -182,7 +183,7 @@ function adviseOnMissingCalls(subject: Subject): PathAdvice {
 
 function adviseOnDial({ evidence, names }: Subject, { proxy, refusal }: DialError): PathAdvice {
   const title = `etcd cannot reach ${names}, although this host can`;
-  const restart = message`restart etcd: ${commandsOf(evidence).restart}`;
+  const restart = appendRestart('restart etcd', evidence);
   if (refusal !== undefined) {
     return {
       title: `etcd fails the TLS handshake with ${names}, although the certificate files of this host pass it`,
@@ -203,8 +204,7 @@ function adviseOnDial({ evidence, names }: Subject, { proxy, refusal }: DialErro
     peerUrls.map((url) => parseEndpointUrl(url)?.host),
   );
   const { etcdUnit, manifest } = supervisorOf(findHostEtcd(evidence));
-  const reload =
-    etcdUnit !== undefined ? message`run ${hostCommand('systemctl', 'daemon-reload')}, and ` : '';
+  const reload = etcdUnit !== undefined ? message`run ${controlUnits('daemon-reload', [])}, and ` : '';
   // The kubelet restarts a pod whose manifest changes.
   const needsRestart = place === undefined || manifest === undefined;
   return {

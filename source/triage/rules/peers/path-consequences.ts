@@ -1,5 +1,6 @@
 /** Decides which findings follow from a broken path. They report an absence, and their own steps would be wrong. */
 
+import type { CauseId } from '../../causes/catalogue.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { formatFacts, listFacts } from '../../evidence/facts.js';
@@ -8,7 +9,6 @@ import { describeRepeatedError, findLocal, findMemberOnHost } from '../../eviden
 import { type BrokenPath, listBrokenPaths, listBrokenVoterPaths } from '../../evidence/peers/broken-paths.js';
 import { formatPeerTable } from '../../evidence/peers/describe-table.js';
 import { isResponding } from '../../evidence/peers/responses.js';
-import type { CauseId } from '../../evidence/start/causes/catalogue.js';
 import { type Finding, type FindingCode, isAbout } from '../../result/finding.js';
 import { repairPathFirst } from '../start/down-member.js';
 

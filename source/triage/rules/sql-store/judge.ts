@@ -2,6 +2,7 @@
 
 import { byteSize, formatAge, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { controlUnits } from '../../../etcd/distributions/steps/operations.js';
 import { showJournal, showService } from '../../../etcd/distributions/supervisors/unit.js';
 import { findFailure } from '../../../host/probe-result.js';
 import { hostCommand, onExamined } from '../../../messages/typed-command.js';
@@ -284,6 +285,6 @@ function judgeWal({ host }: ClusterEvidence): Verdict<'sql-wal-large'> | undefin
     why: 'long queries have kept SQLite from completing its checkpoints. The file does not shrink while the service runs',
     evidence: `the size of ${safeText(databaseFile)}-wal`,
     next: 'never remove that file: it holds the newest writes. A restart of the service empties it, and interrupts the API server for that time',
-    commands: [hostCommand('systemctl', 'restart', unit)],
+    commands: [controlUnits('restart', [unit])],
   };
 }

@@ -3,12 +3,13 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { replaceWithRepair } from '../../../etcd/distributions/steps/certificate-commands.js';
+import { controlUnits } from '../../../etcd/distributions/steps/operations.js';
 import { endProgramCommand } from '../../../etcd/distributions/steps/pods.js';
 import type { RemedyStep } from '../../../etcd/distributions/steps/remedy-step.js';
 import { addDropIn, enableUnit, reloadUnits } from '../../../etcd/distributions/supervisors/unit.js';
 import { hostCommand, onExamined } from '../../../messages/typed-command.js';
+import { knownCauses, lookUpCause } from '../../causes/catalogue.js';
 import type { StartCause } from '../../evidence/start/cause.js';
-import { knownCauses, lookUpCause } from '../../evidence/start/causes/catalogue.js';
 import type { CauseDetails, FrozenCgroup, ServiceDetails } from '../../evidence/start/details.js';
 import { addNote, buildStep, joinAdvice } from '../advice.js';
 import { renewKubelet } from '../steps/kubeadm-commands.js';
@@ -44,14 +45,11 @@ export function adviseOnDetails(
         ),
       );
     case 'start-limit':
-      return buildStep(
-        knownCauses['start-limit'].correction,
-        hostCommand('systemctl', 'reset-failed', details.unit),
-      );
+      return buildStep(knownCauses['start-limit'].correction, controlUnits('reset-failed', [details.unit]));
     case 'working-directory':
       return adviseWorkingDirectory(details);
     case 'silent-runtime': {
-      const command = hostCommand('systemctl', 'restart', details.unit);
+      const command = controlUnits('restart', [details.unit]);
       return {
         next: 'restart the container runtime',
         ...correctBy([{ text: 'Restart the container runtime', command }]),
@@ -87,7 +85,7 @@ export function adviseOnDetails(
 }
 
 function adviseStart({ unit, name, isDisabled }: Details<'stopped-service'>): CauseAdvice {
-  const start = { text: `Start ${safeText(name)}`, command: hostCommand('systemctl', 'start', unit) };
+  const start = { text: `Start ${safeText(name)}`, command: controlUnits('start', [unit]) };
   return {
     next: `${isDisabled ? 'enable and ' : ''}start ${safeText(name)}`,
     ...correctBy([...(isDisabled ? [enableUnit(unit)] : []), start]),
@@ -113,7 +111,7 @@ const resumeArguments = { ctr: ['-n', 'k8s.io', 'tasks', 'resume'], docker: ['un
 /** systemd and the runtimes remember that they have frozen a cgroup, so they are asked first. */
 function planThaw({ file, thawed, unit, container }: FrozenCgroup): readonly RemedyStep[] {
   if (unit !== undefined) {
-    return [{ text: `Thaw ${safeText(unit)}`, command: hostCommand('systemctl', 'thaw', unit) }];
+    return [{ text: `Thaw ${safeText(unit)}`, command: controlUnits('thaw', [unit]) }];
   }
   const thaw = { text: 'Thaw the cgroup', command: hostCommand('sh', '-c', `echo ${thawed} > "$0"`, file) };
   if (container === undefined) {

@@ -5,10 +5,12 @@ import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { listStartCommands, listStopCommands } from '../../../etcd/distributions/printed-steps.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
-import { reloadUnits } from '../../../etcd/distributions/supervisors/unit.js';
+import { controlsWith } from '../../../etcd/distributions/steps/operations.js';
 import { findValue } from '../../../host/probe-result.js';
 import { markRestart, message, type Text } from '../../../messages/message.js';
 import { hostCommand, isRepairCommand, onExamined, onThisHost } from '../../../messages/typed-command.js';
+import { type CauseId, knownCauses, lookUpCause } from '../../causes/catalogue.js';
+import type { KnownCause } from '../../causes/known-cause.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { describeNewerMembers, findNewerEntryCrash } from '../../evidence/cluster/newer-entry.js';
 import { hasQuorum, listRequiredUnstartedVoters } from '../../evidence/cluster/quorum.js';
@@ -47,8 +49,6 @@ import {
   type StartCause,
   type StartEvidence,
 } from '../../evidence/start/cause.js';
-import { type CauseId, knownCauses, lookUpCause } from '../../evidence/start/causes/catalogue.js';
-import type { KnownCause } from '../../evidence/start/causes/known-cause.js';
 import { describeLog } from '../../evidence/start/last-lines.js';
 import { checkAgainstCluster } from '../../evidence/start/select-causes.js';
 import { canJoinByStart, listStartDoubts } from '../../evidence/start/start-doubt.js';
@@ -62,7 +62,7 @@ import { findMountFault } from '../disk/mount-fault.js';
 import { type Codes, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { cancelOldDowngrade, suggestRecover } from '../steps/advised-commands.js';
 import {
-  commandsOf,
+  appendRestart,
   describeConditionalStart,
   listSafeStartCommands,
   listWalMoveCommands,
@@ -130,7 +130,7 @@ function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>
   if (causes.length === 0) {
     return [reportObservations(evidence, down, start)];
   }
-  // `stopMemberFirst` puts the stop before these steps.
+  // The planner puts the stop before these steps.
   const toStop = causes.some(hasCorrection) ? findMemberToStop(evidence) : undefined;
   const corrected = toStop === undefined ? down : afterStop(toStop);
   return causes.map((cause, index): Verdict<CauseId> => {
@@ -290,7 +290,7 @@ function judgeConfiguration(evidence: ClusterEvidence): readonly Verdict<CauseId
   if (findLocal(evidence)?.etcd === undefined) {
     return report('etcd does not start', causes, message`run ${onExamined('triage')} again`);
   }
-  const restart = message`restart etcd: ${commandsOf(evidence).restart}`;
+  const restart = appendRestart('restart etcd', evidence);
   if (member?.status.known === true) {
     return member.status.value.leader === undefined
       ? report(`${memberLabel(member)} has no leader`, causes, restart)
@@ -416,7 +416,7 @@ function suggestRemedy(
   }
   const mayRestart = down.isRunning && listSafeStartCommands({ ...down, causes: [] }).length > 0;
   if (mayRestart && down.causes.every(({ concerns }) => concerns === 'unknown')) {
-    return { note: message`unless it is making progress, restart it: ${commandsOf(evidence).restart}` };
+    return { note: appendRestart('unless it is making progress, restart it', evidence) };
   }
   const firstStart = suggestFirstStart(evidence, down);
   if (firstStart !== undefined) {
@@ -487,7 +487,7 @@ function suggestStart(evidence: ClusterEvidence, down: DownMember): Advice {
     etcd,
     causes: [],
     ...(leadsToData && { data: 'intact' }),
-  }).filter(({ words }) => !(isReset && words.join().includes('reset-failed')));
+  }).filter((command) => !(isReset && controlsWith(command, 'reset-failed')));
   if (
     commands.length === 0 ||
     down.causes.some(isUnmounted) ||
@@ -517,7 +517,7 @@ function needsReloadBeforeStart({ etcd, causes }: DownMember): boolean {
   const hasReload = corrections
     .slice(-1)
     .flatMap((last) => describeCorrection(last, etcd).commands)
-    .some(({ words }) => words.join() === reloadUnits.command.words.join());
+    .some((command) => controlsWith(command, 'daemon-reload'));
   return !hasReload && (etcd.needsReload === true || corrections.some(mayEditUnit));
 }
 

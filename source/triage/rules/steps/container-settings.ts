@@ -3,58 +3,51 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { describeMountCheck, findComposeCommand } from '../../../etcd/distributions/compose-command.js';
-import { type HostEtcd, hasLastingData } from '../../../etcd/distributions/installation.js';
-import { listStartCommands } from '../../../etcd/distributions/printed-steps.js';
-import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
+import { type HostEtcd, hasLastingData, keyOf } from '../../../etcd/distributions/installation.js';
+import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { nameRunner } from '../../../etcd/distributions/runner-name.js';
 import { isSetting, listParts, mapCommands, message, type Text } from '../../../messages/message.js';
-import { renderPlain } from '../../../messages/render.js';
 import type { TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findHostEtcd, hasSeveralLocal, listLocalViews } from '../../evidence/host/own-member.js';
 import { isOfCertificate } from '../../evidence/start/cause.js';
-import { type Finding, listSteps, wholeCluster } from '../../result/finding.js';
-import { addNote, mapAdvice } from '../advice.js';
+import { type Finding, joinSteps, type Step, wholeCluster } from '../../result/finding.js';
 import { listConcernedViews } from '../host/local-members.js';
 
 /** Says where the settings of the finding's containers are, and replaces their restart. */
-export function adviseNewContainers<T extends Finding>(finding: T, view: ClusterEvidence): T {
+export function recreateContainers(
+  steps: readonly Step[],
+  finding: Finding,
+  view: ClusterEvidence,
+): readonly Step[] {
   if (findHostEtcd(view)?.container === undefined && !hasSeveralLocal(view)) {
-    return finding;
+    return steps;
   }
   const views =
     finding.subject === wholeCluster && finding.scope !== 'local-member'
       ? listLocalViews(view)
       : listConcernedViews(finding, view);
   const containers = views.flatMap((each) => findHostEtcd(each) ?? []).filter(hasFixedSettings);
-  if (containers.length === 0 || !changesSetting(finding, view)) {
-    return finding;
+  if (containers.length === 0 || !changesSetting(steps, finding, view)) {
+    return steps;
   }
-  const findRestarted = (command: TypedCommand): HostEtcd | undefined =>
-    containers.find((etcd) =>
-      [supervisorOf(etcd).commands.restart, ...listStartCommands(etcd, 'down')]
-        .map(renderPlain)
-        .includes(renderPlain(command)),
-    );
+  const findRestarted = ({ controls }: TypedCommand): HostEtcd | undefined =>
+    containers.find((etcd) => controls?.action === 'start' && controls.member === keyOf(etcd));
   const replace = (command: TypedCommand): TypedCommand | undefined => {
     const etcd = findRestarted(command);
     return etcd === undefined ? command : findComposeCommand(etcd);
   };
-  const { next, commands = [] } = mapAdvice(finding, (text) =>
-    mapCommands(text, (command) => replace(command) ?? 'create its container again'),
-  );
-  return {
-    ...finding,
-    // The last step starts the member.
-    next: commands.some(findRestarted)
-      ? listSteps(next).toSpliced(-1, 0, describePlaces(containers))
-      : addNote(next, describePlaces(containers)),
-    commands: commands.flatMap((command) => {
-      const replaced = replace(command);
-      return replaced === undefined ? [] : { ...command, ...replaced };
-    }),
-  };
+  const replaced = steps.map(({ text, commands }) => ({
+    text: mapCommands(text, (command) => replace(command) ?? 'create its container again'),
+    commands: commands.flatMap((command) => replace(command) ?? []),
+  }));
+  const places = describePlaces(containers);
+  const last = replaced.at(-1);
+  // The last step starts the member.
+  return steps.some(({ commands }) => commands.some(findRestarted))
+    ? replaced.toSpliced(-1, 0, { text: places, commands: [] })
+    : [...replaced.slice(0, -1), { text: joinSteps(last?.text, places), commands: last?.commands ?? [] }];
 }
 
 /** etcd reads a mounted configuration file at each start, and a unit creates its container at each start. */
@@ -63,11 +56,11 @@ const hasFixedSettings = ({ installation, settingPlace, container }: HostEtcd): 
   settingPlace?.form !== 'key' &&
   container?.unit === undefined;
 
-function changesSetting({ next, cause: id }: Finding, view: ClusterEvidence): boolean {
+function changesSetting(steps: readonly Step[], { cause: id }: Finding, view: ClusterEvidence): boolean {
   const cause = findDownMember(view)?.causes.find((each) => each.id === id);
   return (
     (cause?.concerns === 'configuration' && !isOfCertificate(cause) && cause.id !== 'peers-unreachable') ||
-    listSteps(next).flatMap(listParts).some(isSetting)
+    steps.some(({ text }) => listParts(text).some(isSetting))
   );
 }
 

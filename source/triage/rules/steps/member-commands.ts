@@ -1,16 +1,20 @@
 import { cacheLast } from '../../../base/cache-last.js';
-import { safeText } from '../../../base/text/safe-text.js';
 import type { Distribution } from '../../../etcd/distributions/distribution.js';
-import { listStartCommands, listStopCommands } from '../../../etcd/distributions/printed-steps.js';
+import {
+  listStartCommands,
+  listStopCommands,
+  markControl,
+} from '../../../etcd/distributions/printed-steps.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import type { Supervisor } from '../../../etcd/distributions/supervisors/supervisor.js';
 import {
   isCommand,
   joinTexts,
   listParts,
-  mapProse,
+  mapCommands,
   markRestart,
   message,
+  safeMessage,
   setting,
   type Text,
 } from '../../../messages/message.js';
@@ -69,7 +73,7 @@ const findOwnCommands = cacheLast((evidence: ClusterEvidence): MemberCommands =>
   if (set !== undefined) {
     const { renewal, quota } = distributionOf(set);
     const { commands } = supervisorOf({ installation: set });
-    return { ...commands, restart: message`${markRestart()}${commands.restart}`, renewal, quota };
+    return { ...commands, renewal, quota };
   }
   const etcd = findHostEtcd(evidence);
   const { commands, log: source } = supervisorOf(etcd);
@@ -78,18 +82,30 @@ const findOwnCommands = cacheLast((evidence: ClusterEvidence): MemberCommands =>
   const hasQuotaInFile = file !== undefined && !exceptions?.includes('quota-backend-bytes');
   return {
     ...commands,
-    restart: message`${markRestart()}${commands.restart}`,
+    restart: mapCommands(joinTexts([commands.restart]), (command) =>
+      etcd ? markControl(command, 'start', etcd) : command,
+    ),
     log: joinTexts(
       listParts(commands.log).map((part) =>
         isCommand(part) ? { ...part, log: { name: nameOwn(evidence, 'etcd'), source } } : part,
       ),
     ),
     renewal,
-    quota: mapProse(hasQuotaInFile ? message`${setting('quota-backend-bytes')} in ${file}` : quota, (prose) =>
-      safeText(prose),
-    ),
+    quota: hasQuotaInFile ? safeMessage`${setting('quota-backend-bytes')} in ${file}` : quota,
   };
 });
+
+/**
+ * Ends a step such as "restart etcd" with its command. The note about the quorum stands before the command, so that it is
+ * read first, and so that no full stop is copied with the command.
+ * @param labels the members that the note is about, if the finding names others
+ */
+export const appendRestart = (
+  step: Text,
+  evidence: ClusterEvidence,
+  members?: readonly MemberEvidence[],
+  labels?: readonly string[],
+): Text => message`${step}${markRestart(labels, 'here')}: ${commandsOf(evidence, members).restart}`;
 
 /** Advises how to check the service and read the log on the host of a member that does not serve. */
 export function describeFirstChecks(

@@ -1,6 +1,7 @@
 /** Texts about volumes that are configured but not mounted. Findings, `recover` and the checks of plans share them. */
 
 import { stripUrls } from '../../../base/credentials/urls.js';
+import { controlUnits } from '../../../etcd/distributions/steps/operations.js';
 import type { PlannedMount } from '../../../host/mount-tables.js';
 import { joinTexts, message, type Text } from '../../../messages/message.js';
 import {
@@ -15,7 +16,7 @@ import type { Advice } from '../../result/finding.js';
 
 function buildMountCommand({ point, unit, device, volume }: PlannedMount): TypedCommand {
   if (unit !== undefined) {
-    return hostCommand('systemctl', 'start', unit);
+    return controlUnits('start', [unit]);
   }
   const { type = '', options = '' } = volume ?? {};
   // Docker takes an NFS server from the options, and mount(8) from the device.

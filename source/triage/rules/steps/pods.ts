@@ -11,7 +11,7 @@ import {
   showPodLog,
 } from '../../../etcd/distributions/supervisors/stateful-set.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
-import { isCommand, listParts, type Part, type Text } from '../../../messages/message.js';
+import { isCommand, listParts, type Part } from '../../../messages/message.js';
 import { listRecoverySave } from '../../../messages/recovery-snapshot.js';
 import { renderPlain } from '../../../messages/render.js';
 import {
@@ -34,15 +34,9 @@ import {
   memberLabel,
 } from '../../evidence/cluster/responding-members.js';
 import { findStatefulSet } from '../../evidence/host/own-member.js';
-import { type Finding, isAbout, joinSteps, listSteps } from '../../result/finding.js';
+import { type Finding, isAbout, joinSteps, type Step } from '../../result/finding.js';
 import { hasTrait } from '../../result/traits.js';
-import { joinAdvice } from '../advice.js';
 import { removalCommand, replacementCommand } from './advised-commands.js';
-
-export interface PodStep {
-  readonly next: Text;
-  readonly commands: readonly TypedCommand[];
-}
 
 export const notCovered =
   'etcdscope has no steps for a new cluster or a restore in a StatefulSet: follow the manual of your chart or operator';
@@ -53,13 +47,13 @@ export const isForHost = (part: Part): boolean => isCommand(part) && worksOnHost
 const namePods = (members: readonly MemberEvidence[]): readonly string[] =>
   members.flatMap(({ peerUrls, clientUrls }) => findPod([...peerUrls, ...clientUrls])?.name ?? []);
 
-function inspectPods(set: StatefulSet, members: readonly MemberEvidence[]): PodStep {
+function inspectPods(set: StatefulSet, members: readonly MemberEvidence[]): Step {
   const pods = namePods(members);
   // A start that hangs is killed and repeated, and only the previous log shows how far it came.
   const starting = namePods(members.filter(isUnpublished));
   const previous = starting.length === 0 ? '' : '. A previous log exists only after a restart';
   return {
-    next: `read the state and the log of ${pods.length === 1 ? 'the pod' : 'the pods'}${previous}. ${nameSetCluster(set)}`,
+    text: `read the state and the log of ${pods.length === 1 ? 'the pod' : 'the pods'}${previous}. ${nameSetCluster(set)}`,
     commands: [
       kubectlFor(set, 'get', 'pods', ...pods),
       ...pods.map((pod) => showPodLog(set, pod)),
@@ -73,7 +67,7 @@ export function listAbsentPodSteps(
   evidence: ClusterEvidence,
   set: StatefulSet,
   absent: readonly MemberEvidence[],
-): readonly PodStep[] {
+): readonly Step[] {
   const [only, ...others] = listAbsentPods(evidence);
   const isReplaceable =
     evidence.quorumRead.known &&
@@ -84,7 +78,7 @@ export function listAbsentPodSteps(
   const unneeded = absent
     .filter((member) => hasNeverRun(evidence, member))
     .map((member) => ({
-      next: `if ${namePods([member]).join()} is not needed, remove its member instead`,
+      text: `if ${namePods([member]).join()} is not needed, remove its member instead`,
       commands: [removalCommand(member.id ?? 0n)],
     }));
   return [
@@ -94,10 +88,10 @@ export function listAbsentPodSteps(
   ];
 }
 
-function listReplacementSteps(evidence: ClusterEvidence, lost: MemberEvidence): readonly PodStep[] {
+function listReplacementSteps(evidence: ClusterEvidence, lost: MemberEvidence): readonly Step[] {
   if (findVoters(evidence).length % 2 === 0 && !isUnstarted(lost)) {
-    const next = `if the StatefulSet was scaled down, or the data of ${memberLabel(lost)} is lost, remove the member: the others are enough`;
-    return [{ next, commands: [removalCommand(lost.id ?? 0n)] }];
+    const text = `if the StatefulSet was scaled down, or the data of ${memberLabel(lost)} is lost, remove the member: the others are enough`;
+    return [{ text, commands: [removalCommand(lost.id ?? 0n)] }];
   }
   const forwards = planPortForwards(evidence, lost);
   const condition = isUnstarted(lost)
@@ -106,10 +100,10 @@ function listReplacementSteps(evidence: ClusterEvidence, lost: MemberEvidence): 
   const replace = 'replace the member. This prints the kubectl commands that give the pod a new volume';
   const command = { ...replacePodCommand(lost), ...(forwards && { endpoints: forwards.endpoints }) };
   return forwards === undefined || forwards.toOthers.length === 0
-    ? [{ next: condition + replace, commands: [command] }]
+    ? [{ text: condition + replace, commands: [command] }]
     : [
-        { next: `${condition}forward a port to each other pod`, commands: forwards.toOthers },
-        { next: `when the ports are forwarded, ${replace}`, commands: [command] },
+        { text: `${condition}forward a port to each other pod`, commands: forwards.toOthers },
+        { text: `when the ports are forwarded, ${replace}`, commands: [command] },
       ];
 }
 
@@ -120,10 +114,10 @@ export const replacePodCommand = (lost: MemberEvidence): EtcdscopeCommand =>
     : replacementCommand(lost);
 
 /** Lists what can be done without a quorum. */
-export function listStepsWithoutQuorum(evidence: ClusterEvidence, set: StatefulSet): readonly PodStep[] {
+export function listStepsWithoutQuorum(evidence: ClusterEvidence, set: StatefulSet): readonly Step[] {
   const silent = findVoters(evidence).filter(({ status }) => !status.known);
   const save = {
-    next: 'save the data of a member that responds. A login with a password needs a quorum, so copy its volume in that case',
+    text: 'save the data of a member that responds. A login with a password needs a quorum, so copy its volume in that case',
     commands: [onExamined(...listRecoverySave(nameSnapshot(evidence)))],
   };
   return [
@@ -135,24 +129,27 @@ export function listStepsWithoutQuorum(evidence: ClusterEvidence, set: StatefulS
 export const keepVolumes = `if most pods are ready, connect to one of them, because they may have a quorum. Otherwise bring the pods back on their volumes, and delete no volume or claim. ${notCovered}`;
 
 /** Replaces the advice that is meant for hosts, if the members are pods. */
-export function adviseForPods<T extends Finding>(finding: T, evidence: ClusterEvidence): T {
+export function planForPods(
+  steps: readonly Step[],
+  finding: Finding,
+  evidence: ClusterEvidence,
+): readonly Step[] {
   const set = findStatefulSet(evidence);
   if (set === undefined) {
-    return finding;
+    return steps;
   }
   const named = evidence.members.filter((member) => isAbout(finding, memberLabel(member)));
   if (hasTrait(finding, 'about-absent-member')) {
     const absent = named.length === 0 ? evidence.members.filter(({ status }) => !status.known) : named;
-    return { ...finding, ...joinAdvice(...listAbsentPodSteps(evidence, set, absent)) };
+    return listAbsentPodSteps(evidence, set, absent);
   }
   if (hasTrait(finding, 'about-lost-quorum')) {
-    return { ...finding, ...joinAdvice(...listStepsWithoutQuorum(evidence, set), keepVolumes) };
+    return [...listStepsWithoutQuorum(evidence, set), { text: keepVolumes, commands: [] }];
   }
   const inspect = inspectPods(set, named.length === 0 ? evidence.members : named);
-  const parts = [...listSteps(finding.next).flatMap(listParts), ...(finding.commands ?? [])];
-  return parts.some(isForHost)
-    ? { ...finding, ...joinAdvice({ ...inspect, next: joinSteps(inspect.next, noFurtherSteps) }) }
-    : finding;
+  return steps.some(({ text, commands }) => [...listParts(text), ...commands].some(isForHost))
+    ? [{ ...inspect, text: joinSteps(inspect.text, noFurtherSteps) }]
+    : steps;
 }
 
 const noFurtherSteps = 'etcdscope has no further steps for this fault in a StatefulSet';

@@ -1,9 +1,9 @@
-import { markRestart, message, setting, type Text } from '../../../messages/message.js';
+import { message, setting, type Text } from '../../../messages/message.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
 import type { SmallerQuota } from '../../evidence/cluster/storage.js';
 import { belongsHere } from '../../evidence/host/shared-host.js';
-import { commandsOf } from './member-commands.js';
+import { appendRestart } from './member-commands.js';
 
 /** `m1 has a smaller quota than m2 and m3` */
 export const describeSmallerQuota = ({ members, model }: SmallerQuota): string =>
@@ -18,5 +18,5 @@ export function adviseEqualQuota(evidence: ClusterEvidence, { members, bytes }: 
   const place = isHere
     ? `for ${namesOf(members)}${members.length === 1 ? '' : ', one at a time'}`
     : `on ${hosts}`;
-  return message`${place}, set ${setting('quota-backend-bytes', String(bytes))}, and restart etcd${markRestart(members.map(memberLabel))}: ${commandsOf(evidence, members).restart}`;
+  return message`${place}, set ${setting('quota-backend-bytes', String(bytes))}, and ${appendRestart('restart etcd', evidence, members, members.map(memberLabel))}`;
 }

@@ -9,8 +9,7 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { listStopCommands } from '../../../etcd/distributions/printed-steps.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { findParkingPath } from '../../../host/manifests/directory.js';
-import { joinTexts, mapProse, message, type Text } from '../../../messages/message.js';
-import { renderPlain } from '../../../messages/render.js';
+import { joinTexts, listParts, message, stopMark, type Text } from '../../../messages/message.js';
 import { onExamined, type TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
@@ -29,10 +28,10 @@ import {
   mayBeOtherMember,
 } from '../../evidence/start/cause.js';
 import { canJoinByStart, listStartDoubts } from '../../evidence/start/start-doubt.js';
-import { type Advice, type Finding, listSteps } from '../../result/finding.js';
+import { type Finding, listSteps, type Step, toAdvice, toSteps } from '../../result/finding.js';
 import { isProblem } from '../../result/severity.js';
 import { hasTrait } from '../../result/traits.js';
-import { buildStep, joinAdvice } from '../advice.js';
+import { buildStep } from '../advice.js';
 import { adviseOnCause } from '../start/correction.js';
 
 /** True if the member may start only after a check or a choice of the operator, or not at all. */
@@ -87,6 +86,13 @@ export const afterStop = (down: DownMember): DownMember => ({
   etcd: { ...down.etcd, parkedManifest: findParking(down.etcd)?.parked },
 });
 
+/** Returns the path at which the operator finds a file once the first step has stopped the member. */
+export function locateAfterStop(path: string, evidence: ClusterEvidence): string {
+  const down = findMemberToStop(evidence);
+  const parking = down && findParking(down.etcd);
+  return parking?.manifest === path ? parking.parked : path;
+}
+
 function findParking(etcd: HostEtcd) {
   const { manifest } = supervisorOf(etcd);
   return manifest === undefined ? undefined : { manifest, parked: findParkingPath(manifest) };
@@ -110,29 +116,38 @@ function mayLetStart(finding: Finding, { causes }: DownMember): boolean {
 }
 
 /**
- * Makes the stop the first step of the first finding that needs it. Later findings repeat it with a condition, because
- * the operator may follow any finding alone.
- * @param findings in the order in which they are shown
+ * Returns the finding whose first step is the stop. Later findings repeat it with a condition, because the operator may
+ * follow any finding alone.
  * @param isAfterEtcd true if the findings about etcd are shown before these findings
  */
-export function stopMemberFirst(
+export function findLeadingStop(
   findings: readonly Finding[],
   evidence: ClusterEvidence | undefined,
-  isAfterEtcd = false,
-): readonly Finding[] {
+  isAfterEtcd: boolean,
+): Finding | undefined {
   const down = evidence && findMemberToStop(evidence);
-  if (evidence === undefined || down === undefined) {
-    return findings.map((finding) => keepParked(finding, evidence));
+  return down === undefined || (isAfterEtcd && down.causes.some(hasCorrection))
+    ? undefined
+    : findings.find((each) => mayLetStart(each, down));
+}
+
+/** Puts the stop before the steps that need it. */
+export function addStop(
+  steps: readonly Step[],
+  finding: Finding,
+  evidence: ClusterEvidence,
+  isLeading: boolean,
+): readonly Step[] {
+  const down = findMemberToStop(evidence);
+  if (down === undefined) {
+    return keepParked(steps, finding, evidence);
+  }
+  if (!mayLetStart(finding, down)) {
+    return steps;
   }
   // The finding about the last cause says how to continue.
-  const hasOwnSteps = down.causes.some(hasCorrection);
-  const first = hasOwnSteps && isAfterEtcd ? undefined : findings.find((each) => mayLetStart(each, down));
-  return findings.map((finding) => {
-    if (finding === first) {
-      return prependStop(finding, down, hasOwnSteps ? undefined : triageAgain);
-    }
-    return mayLetStart(finding, down) ? prependReminder(finding, down) : finding;
-  });
+  const last = isLeading && !down.causes.some(hasCorrection) ? toSteps(triageAgain) : [];
+  return [isLeading ? buildStop(down) : buildReminder(down), ...adaptSteps(steps, down), ...last];
 }
 
 /** True if the member must be stopped before the steps of this finding. */
@@ -147,11 +162,10 @@ export function restoreStop(finding: Finding, evidence: ClusterEvidence): Findin
   if (down === undefined || !mayLetStart(finding, down)) {
     return finding;
   }
-  const [step = ''] = listSteps(finding.next);
-  const hasStop = [describeStop(down), describeReminder(down)].some((text) =>
-    renderPlain(step).startsWith(renderPlain(text)),
-  );
-  return hasStop ? finding : prependStop(finding, down, triageAgain);
+  const steps = toSteps(finding);
+  return steps.some(({ text }) => listParts(text).includes(stopMark))
+    ? finding
+    : { ...finding, ...toAdvice([buildStop(down), ...adaptSteps(steps, down), ...toSteps(triageAgain)]) };
 }
 
 export const triageAgain = buildStep(
@@ -171,63 +185,50 @@ export function describeStop({ etcd }: Pick<DownMember, 'etcd'>): Text {
   return `stop etcd, so that it does not start by itself${note}`;
 }
 
-function describeReminder(down: DownMember): Text {
+const buildStop = (down: DownMember): Step => ({
+  text: message`${describeStop(down)}${stopMark}`,
+  commands: listStop(down),
+});
+
+function buildReminder(down: DownMember): Step {
   const commands = listStop(down);
-  const text = 'unless you have stopped etcd already, stop it first';
-  return commands.length === 0 ? text : message`${text}: ${joinTexts(commands, '; ')}`;
+  const text = message`unless you have stopped etcd already, stop it first${stopMark}`;
+  return {
+    text: commands.length === 0 ? text : message`${text}: ${joinTexts(commands, '; ')}`,
+    commands: [],
+  };
 }
 
-const prependStop = <T extends Finding>(finding: T, down: DownMember, last: Advice | undefined): T => ({
-  ...finding,
-  ...joinAdvice(buildStep(describeStop(down), ...listStop(down)), adaptSteps(finding, down), last),
-});
-
-const prependReminder = <T extends Finding>(finding: T, down: DownMember): T => ({
-  ...finding,
-  ...joinAdvice(describeReminder(down), adaptSteps(finding, down)),
-});
-
-/** Returns the advice as it must read after the stop: without a second stop, and with the path of the parked manifest. */
-function adaptSteps({ next, commands = [] }: Advice, down: DownMember): Advice {
-  const stops = listStop(down).map(renderPlain);
-  const rest = commands.filter((command) => !stops.includes(renderPlain(command)));
-  const parking = findParking(down.etcd);
-  if (parking === undefined) {
-    return { next, commands: rest };
-  }
-  const { manifest, parked } = parking;
-  const rename = (text: Text): Text =>
-    mapProse(text, (prose) =>
-      prose.replaceAll(/\/[^\s,:;"]*[^\s,:;".]/gu, (path) => (path === manifest ? safeText(parked) : path)),
-    );
-  const renameWords = ({ program, words }: TypedCommand): readonly string[] => {
-    const quote = (path: string) => (program === 'shell' ? shellWord(safeText(path)) : path);
+/** Returns the steps as they are after the stop: without a second stop, and with the path of the parked manifest. */
+function adaptSteps(steps: readonly Step[], { etcd }: DownMember): readonly Step[] {
+  const { manifest, parked } = findParking(etcd) ?? {};
+  const rename = (command: TypedCommand): TypedCommand => {
     // The command that brings the manifest back names both paths.
-    return words.includes(quote(parked))
-      ? words
-      : words.map((word) => (word === quote(manifest) ? quote(parked) : word));
-  };
-  return {
-    next: listSteps(next).map(rename),
-    commands: rest.map((command) => ({
+    if (manifest === undefined || parked === undefined || command.controls !== undefined) {
+      return command;
+    }
+    const quote = (path: string) => (command.program === 'shell' ? shellWord(safeText(path)) : path);
+    return {
       ...command,
-      words: renameWords(command),
-      ...(command.step && { step: rename(command.step) }),
-    })),
+      words: command.words.map((word) => (word === quote(manifest) ? quote(parked) : word)),
+    };
   };
+  return steps.map(({ text, commands }) => ({
+    text,
+    commands: commands.filter(({ controls }) => controls?.action !== 'stop').map(rename),
+  }));
 }
 
 /** The rule about missing manifests would move a parked manifest back, which starts the member. */
-function keepParked<T extends Finding>(finding: T, evidence: ClusterEvidence | undefined): T {
-  if (evidence === undefined || finding.code !== 'manifest-missing' || finding.program !== 'etcd') {
-    return finding;
+function keepParked(
+  steps: readonly Step[],
+  { code, program }: Finding,
+  evidence: ClusterEvidence,
+): readonly Step[] {
+  const down = code === 'manifest-missing' && program === 'etcd' ? findDownMember(evidence) : undefined;
+  if (down?.etcd.parkedManifest === undefined || !isStartWithheld(evidence, down)) {
+    return steps;
   }
-  const down = findDownMember(evidence);
-  return down?.etcd.parkedManifest !== undefined && isStartWithheld(evidence, down)
-    ? {
-        ...finding,
-        next: `do not move it back yet, because etcd would start at once. Follow the steps for ${nameOf(down)}`,
-        commands: [],
-      }
-    : finding;
+  const text = `do not move it back yet, because etcd would start at once. Follow the steps for ${nameOf(down)}`;
+  return [{ text, commands: [] }];
 }

@@ -3,7 +3,7 @@ import type { UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
 import type { Finding } from '../../result/finding.js';
 import { findWorstSeverity, type Severity, sortWorstFirst } from '../../result/severity.js';
 import { runRule } from '../rule.js';
-import { addRestartNote } from '../steps/restart-note.js';
+import { planForUpgrade } from '../steps/planner.js';
 import { authenticationRule, backupRule, healthRule, otherHostsRule } from './cluster.js';
 import { flagsRule } from './flags.js';
 import { storedMembersRule } from './stored-members.js';
@@ -31,9 +31,8 @@ declare module '../../result/finding.js' {
 
 /** Returns the findings, worst first. A critical one stops the new version, or the cluster during the upgrade. */
 export function judgeUpgrade(evidence: UpgradeEvidence): readonly Finding[] {
-  return sortWorstFirst(upgradeRules.flatMap((rule) => runRule(rule, evidence))).map((finding) =>
-    addRestartNote(finding, findValue(evidence.cluster)),
-  );
+  const findings = sortWorstFirst(upgradeRules.flatMap((rule) => runRule(rule, evidence)));
+  return findings.map((finding) => planForUpgrade(finding, findValue(evidence.cluster)));
 }
 
 /**

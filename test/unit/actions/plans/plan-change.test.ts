@@ -15,18 +15,19 @@ import type { RepairPorts } from '../../../../source/actions/repair/run-step.js'
 import { renderPlain } from '../../../../source/messages/render.js';
 import { hostCommand, onExamined } from '../../../../source/messages/typed-command.js';
 import { diagnosisOf, healthy, journalOf } from '../../../support/repair/diagnoses.js';
+import { storedCommand } from '../../../support/repair/stored-command.js';
 import { fakePorts } from './fake-ports.js';
 
-const stop: RemedyStep = { text: 'Stop', command: hostCommand('systemctl', 'stop', 'etcd'), etcd: 'stops' };
+const stop: RemedyStep = { text: 'Stop', command: storedCommand('systemctl', 'stop', 'etcd'), etcd: 'stops' };
 const rescue: RemedyStep = { text: 'Rescue', command: onExamined('rescue') };
-const start: RemedyStep = { text: 'Start', command: hostCommand('systemctl', 'restart', 'etcd') };
+const start: RemedyStep = { text: 'Start', command: storedCommand('systemctl', 'restart', 'etcd') };
 const remove = (id: string): RemedyStep => ({
   text: `Remove m${id}`,
   command: onExamined('member', 'remove', id),
 });
 const install = (text: string): RemedyStep => ({
   text: 'Write the manifest',
-  command: hostCommand('cp', '/repair/etcd.yaml', '/manifests/etcd.yaml'),
+  command: storedCommand('cp', '/repair/etcd.yaml', '/manifests/etcd.yaml'),
   writes: { path: '/repair/etcd.yaml', text, sameAs: hostCommand('true') },
 });
 
@@ -56,7 +57,7 @@ test('a plan runs if it is made again with other warnings, other restarts, or ev
   for (const again of [
     confirmed,
     planOf([stop, rescue]),
-    planOf([stop, rescue, { text: 'End the API server', command: hostCommand('pkill', 'api') }, start]),
+    planOf([stop, rescue, { text: 'End the API server', command: storedCommand('pkill', 'api') }, start]),
     planOf(steps, { checks: [cautionCheck('m2 is unreachable')] }),
     planOf(steps, { checks: [unreadCheck('unread-data', 'not read in time')] }),
   ]) {

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findServiceRemedy } from '../../../../source/actions/repair/remedies/services.js';
 import type { RemedyContext } from '../../../../source/actions/repair/remedy.js';
+import type { CauseId } from '../../../../source/triage/causes/catalogue.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import type { CauseId } from '../../../../source/triage/evidence/start/causes/catalogue.js';
 import {
   allDown,
   causeOf,

@@ -14,7 +14,7 @@ import { type RepairPorts, runStep, waitUntil } from '../../../../source/actions
 import { findUndo, predictProgress } from '../../../../source/actions/repair/undo.js';
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
 import { endProgram } from '../../../../source/etcd/distributions/steps/pods.js';
-import { hostCommand, onExamined } from '../../../../source/messages/typed-command.js';
+import { onExamined } from '../../../../source/messages/typed-command.js';
 import { hasRivalQuorum } from '../../../../source/triage/evidence/split-brain/rival-quorum.js';
 import {
   apiServerOf,
@@ -28,13 +28,14 @@ import {
   withData,
 } from '../../../support/repair/diagnoses.js';
 import { outlineSteps } from '../../../support/repair/outline.js';
+import { storedCommand } from '../../../support/repair/stored-command.js';
 import { clusterId, memberId } from '../../../support/triage/cluster-evidence.js';
 import { splitOf } from '../../../support/triage/split-evidence.js';
 import { downWithQuorum } from '../../../support/triage/start-causes.js';
 
 const stepOf = (line: string, change: Partial<RemedyStep> = {}): RemedyStep => ({
   text: line,
-  command: hostCommand(...line.split(' ')),
+  command: storedCommand(...line.split(' ')),
   ...change,
 });
 const stop = stepOf('systemctl stop etcd', { etcd: 'stops', doneIf: { kind: 'etcd-stopped' } });

@@ -22,7 +22,8 @@ import { keepFiles, listChanged, listFilesToKeep } from '../../../../source/acti
 import type { RemedyStep } from '../../../../source/actions/repair/remedy.js';
 import { findUndo, predictProgress } from '../../../../source/actions/repair/undo.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
-import { hostCommand, onExamined, type TypedCommand } from '../../../../source/messages/typed-command.js';
+import { onExamined, type TypedCommand } from '../../../../source/messages/typed-command.js';
+import { storedCommand } from '../../../support/repair/stored-command.js';
 
 const keptName = 'before-rescue-20260102T030405Z';
 
@@ -47,21 +48,21 @@ async function createHost(t: TestContext, hasOwnWal: boolean) {
   const steps: readonly RemedyStep[] = [
     {
       text: 'Park',
-      command: hostCommand('mv', manifest, parked),
+      command: storedCommand('mv', manifest, parked),
       changes: [manifest, parked],
       etcd: 'stops',
     },
-    { text: 'Stop', command: hostCommand('pkill', 'etcd'), etcd: 'stops' },
-    { text: 'Edit', command: hostCommand('sed', '-i', 's/old/new/', parked, key), changes: [parked, key] },
+    { text: 'Stop', command: storedCommand('pkill', 'etcd'), etcd: 'stops' },
+    { text: 'Edit', command: storedCommand('sed', '-i', 's/old/new/', parked, key), changes: [parked, key] },
     { text: 'Swap', command: onExamined('rescue') },
-    { text: 'End', command: hostCommand('pkill', 'kube-apiserver') },
+    { text: 'End', command: storedCommand('pkill', 'kube-apiserver') },
     {
       text: 'Start',
-      command: hostCommand('mv', parked, manifest),
+      command: storedCommand('mv', parked, manifest),
       changes: [parked, manifest],
       etcd: 'starts',
     },
-    { text: 'Wake', command: hostCommand('systemctl', 'restart', 'kubelet') },
+    { text: 'Wake', command: storedCommand('systemctl', 'restart', 'kubelet') },
   ];
   const journal: Journal = {
     remedy: { title: 'Restore', steps },
@@ -156,8 +157,8 @@ test('a member that the cluster has replaced gets no commands that would start i
   assert.match(undo?.text ?? '', /\/var\/lib\/etcd\/before-rejoin-1/u);
 });
 
-const restart: RemedyStep = { text: 'Wake', command: hostCommand('systemctl', 'restart', 'kubelet') };
-const edit: RemedyStep = { text: 'Edit', command: hostCommand('sed', '-i', '', '/a'), changes: ['/a'] };
+const restart: RemedyStep = { text: 'Wake', command: storedCommand('systemctl', 'restart', 'kubelet') };
+const edit: RemedyStep = { text: 'Edit', command: storedCommand('sed', '-i', '', '/a'), changes: ['/a'] };
 
 /** Returns the undo of a repair that has run all its steps, with each command as one line. */
 function undoAll(steps: readonly RemedyStep[], change: Partial<Journal> = {}) {
@@ -177,8 +178,12 @@ function undoAll(steps: readonly RemedyStep[], change: Partial<Journal> = {}) {
 }
 
 test('an undo restarts a program only if the program has loaded an edited file', () => {
-  const endPod: RemedyStep = { ...restart, command: hostCommand('crictl'), effects: [{ kind: 'ends-pod' }] };
-  const start: RemedyStep = { ...restart, command: hostCommand('docker'), etcd: 'starts' };
+  const endPod: RemedyStep = {
+    ...restart,
+    command: storedCommand('crictl'),
+    effects: [{ kind: 'ends-pod' }],
+  };
+  const start: RemedyStep = { ...restart, command: storedCommand('docker'), etcd: 'starts' };
   assert.equal(undoAll([restart]), undefined);
   assert.equal(undoAll([edit])?.lines.length, 1);
   for (const step of [restart, endPod, start]) {

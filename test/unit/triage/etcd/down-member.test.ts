@@ -7,11 +7,11 @@ import type { HostEtcd } from '../../../../source/etcd/distributions/installatio
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
+import type { CauseId } from '../../../../source/triage/causes/catalogue.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { findReplacement } from '../../../../source/triage/evidence/data-directories/earlier-data.js';
 import type { KubernetesEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
 import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
-import type { CauseId } from '../../../../source/triage/evidence/start/causes/catalogue.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
 import { triageExitCode } from '../../../../source/triage/result/outcome.js';
 import { listPartsToCompare } from '../../../../source/triage/rules/changes/failing-parts.js';

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { message } from '../../../../source/messages/message.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { toFinding } from '../../../../source/triage/rules/rule.js';
-import { commandsOf } from '../../../../source/triage/rules/steps/member-commands.js';
-import { addRestartNote } from '../../../../source/triage/rules/steps/restart-note.js';
+import { appendRestart } from '../../../../source/triage/rules/steps/member-commands.js';
+import { planForUpgrade } from '../../../../source/triage/rules/steps/planner.js';
 import {
   clusterOf,
   memberOf,
@@ -16,9 +15,9 @@ import { listExamples } from '../../../support/triage/printed-examples.js';
 import { stepsText } from '../../../support/triage/steps-text.js';
 
 function adviseRestart(evidence: ClusterEvidence, ...members: readonly string[]): string {
-  const next = message`restart it: ${commandsOf(evidence).restart}`;
+  const next = appendRestart('restart it', evidence);
   const verdict = { severity: 'ok', title: '', why: '', evidence: '', members, next } as const;
-  return stepsText(addRestartNote(toFinding({ id: 'versions' }, verdict), evidence).next);
+  return stepsText(planForUpgrade(toFinding({ id: 'versions' }, verdict), evidence).next);
 }
 
 test('a restart keeps the quorum if a majority of the voters works without the member', () => {

@@ -6,18 +6,18 @@ import type { HostEtcd, Installation } from '../../../../source/etcd/distributio
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { renderPlain } from '../../../../source/messages/render.js';
 import { hostCommand } from '../../../../source/messages/typed-command.js';
-import type { Change } from '../../../../source/triage/evidence/changes/evidence.js';
-import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import type { StaticPodEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
-import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
-import { buildCause, hasCorrection } from '../../../../source/triage/evidence/start/cause.js';
-import { fatalMessages } from '../../../../source/triage/evidence/start/causes/etcd.js';
+import { fatalMessages } from '../../../../source/triage/causes/etcd.js';
 import {
   kernelMessages,
   kubeletMessages,
   podMessages,
   systemdMessages,
-} from '../../../../source/triage/evidence/start/causes/host.js';
+} from '../../../../source/triage/causes/host.js';
+import type { Change } from '../../../../source/triage/evidence/changes/evidence.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import type { StaticPodEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
+import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
+import { buildCause, hasCorrection } from '../../../../source/triage/evidence/start/cause.js';
 import type { Finding } from '../../../../source/triage/result/finding.js';
 import { listAdviceItems } from '../../../../source/triage/result/finding-details.js';
 import { addChange } from '../../../../source/triage/rules/changes/finding-text.js';
@@ -39,6 +39,7 @@ import {
   staleDatabase,
   withStartCause,
 } from '../../../support/triage/start-causes.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 
 const manifest = '/etc/kubernetes/manifests/etcd.yaml';
 const parked = '/etc/kubernetes/etcd.yaml.stopped';
@@ -307,4 +308,12 @@ test('a remedy that only corrects the host stops the member first', async () => 
     proposal.steps.map(({ command }) => renderPlain(command)),
     ['systemctl stop etcd', 'fix'],
   );
+});
+
+test('after the stop, the steps name the parked manifest', () => {
+  const danger = { etcd: { forceNewClusterIn: [manifest] } };
+  const evidence = build(downWithQuorum, pod, danger, corrections[0] ?? assert.fail());
+  const { next } =
+    judgeCluster(evidence).find(({ code }) => code === 'force-new-cluster-set') ?? assert.fail();
+  assert.match(stepsText(next), /stop .*Remove it from \/etc\/kubernetes\/etcd\.yaml\.stopped /u);
 });

@@ -6,6 +6,7 @@ import { formatList } from '../../../../base/text/format-list.js';
 import { formatCount } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { runsPrograms } from '../../../../etcd/distributions/steps/host-effect.js';
+import { moveFile } from '../../../../etcd/distributions/steps/operations.js';
 import { hostCommand, shellCommand } from '../../../../messages/typed-command.js';
 import type { Remedy, RemedyStep } from '../../remedy.js';
 import type { Moves } from './find-moves.js';
@@ -47,7 +48,7 @@ export function editManifest(path: string, moves: Moves): readonly RemedyStep[] 
     ...editFiles([copy], moves),
     {
       text: 'Replace the manifest with the copy',
-      command: hostCommand('mv', copy, path),
+      command: moveFile(copy, path),
       changes: [path],
       doneIf: { kind: 'file-missing', path: copy },
     },

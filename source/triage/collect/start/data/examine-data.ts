@@ -18,9 +18,9 @@ import {
 } from '../../../../host/member-data/member-files.js';
 import { findOldWal } from '../../../../host/member-data/old-wal.js';
 import { findSecondWal } from '../../../../host/member-data/second-wal.js';
+import type { CauseId } from '../../../causes/catalogue.js';
 import { chainFacts, mapObservations } from '../../../evidence/facts.js';
 import { type Examination, needsReplacementData, type StartCause } from '../../../evidence/start/cause.js';
-import type { CauseId } from '../../../evidence/start/causes/catalogue.js';
 import {
   type DataScans,
   findDataCauses,

@@ -4,6 +4,7 @@ import { minuteMs } from '../../../../base/text/quantities.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
 import { isSnapshotStart, isWaiting, type Run } from '../../../../host/logs/runs.js';
 import { readLoadedState } from '../../../../host/systemd/loaded-state.js';
+import { systemdMessages } from '../../../causes/host.js';
 import { citeLine } from '../../../evidence/facts.js';
 import {
   createWitness,
@@ -11,7 +12,6 @@ import {
   findCause,
   type StartCause,
 } from '../../../evidence/start/cause.js';
-import { systemdMessages } from '../../../evidence/start/causes/host.js';
 import { findOomKill } from '../../logs/kernel-log.js';
 import type { SupervisorContext } from './context.js';
 import { examineKubelet } from './kubelet.js';

@@ -12,12 +12,12 @@ import { connectPort } from '../../../../host/network/connect-port.js';
 import { isRepeatedProbe, noteGap } from '../../../../host/probe-budget.js';
 import { listUnitFiles } from '../../../../host/systemd/read-unit.js';
 import { isUnitDisabled, readUnitActivity } from '../../../../host/units.js';
+import { fatalMessages, waitingMessages } from '../../../causes/etcd.js';
+import { kubeletMessages } from '../../../causes/host.js';
+import { matchesMessage } from '../../../causes/known-cause.js';
 import { citeLine } from '../../../evidence/facts.js';
 import type { Services } from '../../../evidence/host/evidence.js';
 import { type Examination, findCause, type StartCause } from '../../../evidence/start/cause.js';
-import { fatalMessages, waitingMessages } from '../../../evidence/start/causes/etcd.js';
-import { kubeletMessages } from '../../../evidence/start/causes/host.js';
-import { matchesMessage } from '../../../evidence/start/causes/known-cause.js';
 import { checkWitnesses, type FactChecks, type ServiceFact } from '../../../evidence/start/witness.js';
 import { findFrozenService } from '../../services/frozen-processes.js';
 import {

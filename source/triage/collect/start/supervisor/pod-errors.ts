@@ -5,9 +5,9 @@ import { supervisorOf } from '../../../../etcd/distributions/registry.js';
 import type { Entry } from '../../../../host/logs/entry.js';
 import { readLogFile, readWriteTime } from '../../../../host/logs/log-file.js';
 import { findRuns, type Run } from '../../../../host/logs/runs.js';
+import { kubeletMessages, podMessages } from '../../../causes/host.js';
+import { matchesMessage } from '../../../causes/known-cause.js';
 import { findCause, type StartCause } from '../../../evidence/start/cause.js';
-import { kubeletMessages, podMessages } from '../../../evidence/start/causes/host.js';
-import { matchesMessage } from '../../../evidence/start/causes/known-cause.js';
 import { checkWitnesses, type FactChecks, type PodFact } from '../../../evidence/start/witness.js';
 import type { SupervisorContext } from './context.js';
 

@@ -1,4 +1,5 @@
 import { formatList } from '../../../../base/text/format-list.js';
+import { safeText } from '../../../../base/text/safe-text.js';
 import {
   installVerified,
   keyPlaceholder,
@@ -22,9 +23,9 @@ export const certificateCorrections: CorrectionTable<CertificateDetails> = {
   'half-pair': 'set both flags',
   'denied-tls-file': ({ user, path, parent }, etcd) => {
     if (parent !== undefined) {
-      return `let ${user} enter ${parent}`;
+      return `let ${safeText(user)} enter ${safeText(parent)}`;
     }
-    const next = `let ${user} read it, by its owner or its group`;
+    const next = `let ${safeText(user)} read it, by its owner or its group`;
     return etcd?.container === undefined
       ? next
       : message`${next}. If no other program needs its present owner: ${hostCommand('chown', user, path)}`;
@@ -38,17 +39,17 @@ export const certificateCorrections: CorrectionTable<CertificateDetails> = {
       pair,
       matching === undefined || matching === keyPath
         ? 'use the two files of one pair, or make a new pair'
-        : `the matching key is ${matching}: save a copy of ${keyPath}, and then copy the matching key over it`,
+        : `the matching key is ${safeText(matching)}: save a copy of ${safeText(keyPath)}, and then copy the matching key over it`,
     ),
   'future-certificate': "correct this host's clock; if the clock is right, issue the certificate again",
   'expired-certificate': (pair) =>
     reissue(pair, `renew the ${pair.role} certificate with the tool that created it`),
   'lacking-usages': (pair) =>
-    reissue(pair, `regenerate the ${pair.role} certificate for ${formatList(pair.needed)}`),
+    reissue(pair, `regenerate the ${pair.role} certificate for ${safeText(formatList(pair.needed))}`),
   'lacking-names': (pair) =>
     reissue(
       pair,
-      `make a new ${pair.role} certificate with ${formatList(pair.needed)} among its SANs, signed by the same CA`,
+      `make a new ${pair.role} certificate with ${safeText(formatList(pair.needed))} among its SANs, signed by the same CA`,
     ),
   'empty-ca': 'copy the CA certificate from another member or a backup',
   'mixed-ca': 'leave only the certificates of the CA in that file',
@@ -73,7 +74,7 @@ function signElsewhere(path: string, issued: string): Advice {
   const [expired, renewed] = ['expired-ca.crt', 'renewed-ca.crt'];
   return joinAdvice(
     buildStep(
-      `the CA's key was not found at ${findKeyPath(path)}. Copy the CA certificate, and take the copy to the host that has the key`,
+      `the CA's key was not found at ${safeText(findKeyPath(path))}. Copy the CA certificate, and take the copy to the host that has the key`,
       hostCommand('cp', path, expired),
     ),
     buildStep(

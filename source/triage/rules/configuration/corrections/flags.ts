@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import { formatList } from '../../../../base/text/format-list.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
+import { controlUnits } from '../../../../etcd/distributions/steps/operations.js';
 import { parking } from '../../../../host/manifests/directory.js';
 import { message, setting } from '../../../../messages/message.js';
 import { commandUnless, hostCommand, type TypedCommand } from '../../../../messages/typed-command.js';
@@ -25,8 +26,8 @@ export const flagCorrections: CorrectionTable<FlagDetails> = {
   },
   operand:
     'write each flag as --FLAG=VALUE, even if its value is true or false, and write lists without spaces',
-  'no-value': ({ flag }) => `write ${flag}=VALUE, or remove it`,
-  'invalid-value': ({ expected }) => `correct it: it must be ${expected}`,
+  'no-value': ({ flag }) => `write ${safeText(flag)}=VALUE, or remove it`,
+  'invalid-value': ({ expected }) => `correct it: it must be ${safeText(expected)}`,
   'kept-comment': 'move the comment to a line of its own, because systemd makes it part of the value',
   // The variables must stay, because units fill their flags from them, and an empty `--data-dir` starts a member
   // without its data.
@@ -36,18 +37,18 @@ export const flagCorrections: CorrectionTable<FlagDetails> = {
         .filter(({ isEqual }) => !isEqual)
         .map(
           ({ variable }) =>
-            `${variable} differs from its flag: give it the value with which the member last ran`,
+            `${safeText(variable)} differs from its flag: give it the value with which the member last ran`,
         ),
-      `remove the ${shadowed.length > 1 ? 'flags' : 'flag'}, and keep ${formatList(shadowed.map(({ variable }) => variable))}`,
+      `remove the ${shadowed.length > 1 ? 'flags' : 'flag'}, and keep ${safeText(formatList(shadowed.map(({ variable }) => variable)))}`,
     ],
-    commands: supervisorOf(etcd).etcdUnit === undefined ? [] : [hostCommand('systemctl', 'daemon-reload')],
+    commands: supervisorOf(etcd).etcdUnit === undefined ? [] : [controlUnits('daemon-reload', [])],
   }),
   'flag-with-successor': ({ flag }) => message`remove ${setting(flag)}`,
   timeouts: message`set ${setting('election-timeout')} to at least 5 times ${setting('heartbeat-interval')} and at most ${electionMaxMs}, as on the other members`,
   'two-bootstrap-methods': 'remove one of the two',
   'no-advertised-url': message`add ${setting('advertise-client-urls')} with the URL at which clients reach this member`,
   'overlapping-listeners': ({ addresses: [one, other] }) =>
-    `keep only one of ${one} and ${other}, or give them different ports`,
+    `keep only one of ${safeText(one)} and ${safeText(other)}, or give them different ports`,
   'ignored-key': ({ key, isDuplicate, movesData }) =>
     isDuplicate ? describeDuplicate(key) : describeKeyCorrection(key) + (movesData ? movingHint : ''),
   'ignored-directories': ({ mistakes, meant, hasDataInBoth }) => {
@@ -55,7 +56,7 @@ export const flagCorrections: CorrectionTable<FlagDetails> = {
     return hasDataInBoth
       ? [
           'find out which directory has the right data, and delete neither',
-          `to continue with ${meant}, stop etcd and ${correction}. Otherwise correct that line so that it names the directory that etcd uses`,
+          `to continue with ${safeText(meant)}, stop etcd and ${correction}. Otherwise correct that line so that it names the directory that etcd uses`,
         ]
       : correction;
   },
@@ -63,10 +64,10 @@ export const flagCorrections: CorrectionTable<FlagDetails> = {
 
 function describeFlagCorrection({ spelling, hasBlank, problem }: RefusedFlag): string {
   if (hasBlank) {
-    return `write ${spelling}=VALUE, without a blank`;
+    return `write ${safeText(spelling)}=VALUE, without a blank`;
   }
   if (problem.replacement !== undefined) {
-    return `replace ${spelling} with ${problem.replacement}`;
+    return `replace ${safeText(spelling)} with ${safeText(problem.replacement)}`;
   }
   return `${problem.kind === 'unknown' ? 'correct or remove' : 'remove'} ${spelling}`;
 }
@@ -74,29 +75,29 @@ function describeFlagCorrection({ spelling, hasBlank, problem }: RefusedFlag): s
 export function describeKeyCorrection(ignored: KeyName): string {
   const { key, section, nearest, problem } = ignored;
   if (nearest !== undefined) {
-    const place = nearest.section === undefined ? 'at the top level' : `under ${nearest.section}`;
+    const place = nearest.section === undefined ? 'at the top level' : `under ${safeText(nearest.section)}`;
     return nearest.section === section
-      ? `rename ${key} to ${nearest.key}`
-      : `replace ${key} with ${nearest.key} ${place}`;
+      ? `rename ${safeText(key)} to ${safeText(nearest.key)}`
+      : `replace ${safeText(key)} with ${safeText(nearest.key)} ${safeText(place)}`;
   }
   if (problem?.replacement !== undefined) {
-    return `replace ${key} with "${problem.replacement.slice(2).replace('=', ': ')}"`;
+    return `replace ${safeText(key)} with "${safeText(problem.replacement.slice(2).replace('=', ': '))}"`;
   }
   if (isProtection(ignored)) {
     return problem?.kind === 'not-yet'
-      ? `upgrade to etcd ${problem.since} or later, which reads ${key}`
-      : `do not rely on ${key}: look up how this version of etcd takes that setting`;
+      ? `upgrade to etcd ${problem.since} or later, which reads ${safeText(key)}`
+      : `do not rely on ${safeText(key)}: look up how this version of etcd takes that setting`;
   }
   return problem === undefined
-    ? `correct or remove ${key}`
-    : `remove ${key}, which ${problem.kind === 'removed' ? 'was removed in' : 'needs'} etcd ${problem.since}`;
+    ? `correct or remove ${safeText(key)}`
+    : `remove ${safeText(key)}, which ${problem.kind === 'removed' ? 'was removed in' : 'needs'} etcd ${problem.since}`;
 }
 
 function describeDuplicate(ignored: KeyName): string {
   const { key, nearest } = ignored;
   return isProtection(ignored)
-    ? `check that ${nearest?.key}${nearest?.section ? ` under ${nearest.section}` : ''} has the value that you want, because etcd reads only that key`
-    : `remove ${key}, because ${nearest?.key} is set`;
+    ? `check that ${safeText(nearest?.key ?? '')}${nearest?.section ? ` under ${safeText(nearest.section)}` : ''} has the value that you want, because etcd reads only that key`
+    : `remove ${safeText(key)}, because ${safeText(nearest?.key ?? '')} is set`;
 }
 
 function describeDirectoryCorrection(mistake: DirectoryMistake): string {
@@ -104,11 +105,11 @@ function describeDirectoryCorrection(mistake: DirectoryMistake): string {
     case 'key':
       return describeKeyCorrection(mistake.key);
     case 'comment':
-      return `move "${mistake.comment}" to a line of its own`;
+      return `move "${safeText(mistake.comment)}" to a line of its own`;
     case 'byte-order-mark':
       return `save ${safeText(mistake.path)} without a byte-order mark`;
     case 'variable':
-      return `begin that line with ${mistake.real}=`;
+      return `begin that line with ${safeText(mistake.real)}=`;
   }
 }
 
@@ -143,7 +144,7 @@ function listEditCommands(
   return [
     commandUnless(['test', '-e', backup], ['cp', '-p', path, backup]),
     hostCommand('sed', '-i', '--follow-symlinks', ...edits.flatMap(({ script }) => ['-e', script]), path),
-    ...(isPod ? [] : [hostCommand('systemctl', 'daemon-reload')]),
+    ...(isPod ? [] : [controlUnits('daemon-reload', [])]),
   ];
 }
 

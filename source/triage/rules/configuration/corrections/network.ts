@@ -1,10 +1,11 @@
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
 import { distributionOf, supervisorOf } from '../../../../etcd/distributions/registry.js';
+import { controlUnits } from '../../../../etcd/distributions/steps/operations.js';
 import { reloadUnits } from '../../../../etcd/distributions/supervisors/unit.js';
 import { isLoopback } from '../../../../host/network/address-syntax.js';
 import { formatUrl, parseUrls } from '../../../../host/network/flag-urls.js';
-import { joinTexts, message, setting, type Text } from '../../../../messages/message.js';
+import { joinTexts, message, safeMessage, setting, type Text } from '../../../../messages/message.js';
 import { hostCommand, onExamined, onOtherHost, onThisHost } from '../../../../messages/typed-command.js';
 import type { ForeignAddress, LostAddress, NetworkDetails } from '../../../evidence/configuration/details.js';
 import { listSteps, type Steps } from '../../../result/finding.js';
@@ -19,13 +20,13 @@ const ifNew = (next: Text): Text =>
 
 export const networkCorrections: CorrectionTable<NetworkDetails> = {
   'unserved-url': 'correct one of these flags, so that etcd listens on the URL that it advertises',
-  'blocked-ports': ({ tools, ports }) => adviseFirewall(tools, `TCP port ${ports}`),
+  'blocked-ports': ({ tools, ports }) => adviseFirewall(tools, `TCP port ${safeText(ports)}`),
   'full-port': ({ port, culprit }) => freeConnections(port, culprit),
   // Without data, nothing shows that the host ever had the address. Cloud hosts often get their public address by NAT.
   'absent-address': ({ address, unit }) => ({
     next: [
-      message`put an address of this host in place of ${address} in ${setting('listen-client-urls')} and ${setting('listen-peer-urls')}. Keep ${address} in the other settings only if it leads to this host, as through NAT`,
-      message`if the member has never run, start it with "${reloadUnits.command}" and "${hostCommand('systemctl', 'restart', unit)}". If it has run, its data is missing, so do not start it: ${onThisHost('repair', '--from', 'BACKUP')} restores it, and also moves it`,
+      safeMessage`put an address of this host in place of ${address} in ${setting('listen-client-urls')} and ${setting('listen-peer-urls')}. Keep ${address} in the other settings only if it leads to this host, as through NAT`,
+      message`if the member has never run, start it with "${reloadUnits.command}" and "${controlUnits('restart', [unit])}". If it has run, its data is missing, so do not start it: ${onThisHost('repair', '--from', 'BACKUP')} restores it, and also moves it`,
     ],
     isLastStep: true,
   }),
@@ -34,7 +35,7 @@ export const networkCorrections: CorrectionTable<NetworkDetails> = {
     const change = describeChange(lost, etcd);
     const advice = adviseOnLostAddress(address, move, change);
     return isServed(lost)
-      ? [advice, message`only if that host has nothing to do with this cluster, ${change}`]
+      ? [advice, safeMessage`only if that host has nothing to do with this cluster, ${change}`]
       : advice;
   },
   'foreign-address': correctForeignAddress,
@@ -46,7 +47,7 @@ export const networkCorrections: CorrectionTable<NetworkDetails> = {
   ),
   'other-peer-urls': ({ listed, advertised }) =>
     ifNew(
-      message`use the same URLs in both: ${setting('initial-cluster')} has ${listed.join()}, and ${setting('initial-advertise-peer-urls')} has ${advertised.join()}`,
+      safeMessage`use the same URLs in both: ${setting('initial-cluster')} has ${listed.join()}, and ${setting('initial-advertise-peer-urls')} has ${advertised.join()}`,
     ),
   'other-address': ifNew('use the same URL in both settings, or correct the host name in DNS or /etc/hosts'),
   'no-srv-record': ifNew(
@@ -54,7 +55,7 @@ export const networkCorrections: CorrectionTable<NetworkDetails> = {
   ),
   'other-srv-records': ({ record }) =>
     ifNew(
-      message`give ${record} a record with this member’s address and peer port, or correct ${peerUrlsSetting}`,
+      safeMessage`give ${record} a record with this member’s address and peer port, or correct ${peerUrlsSetting}`,
     ),
 };
 
@@ -62,10 +63,10 @@ function freeConnections(port: number, culprit: string | undefined): CauseAdvice
   const search =
     culprit === undefined
       ? message`see which clients hold the connections (${hostCommand('ss', '-tnp')}, on this host), and stop any client that leaks them`
-      : message`on ${isLoopback(culprit) ? 'this host' : culprit}, find the process that holds these connections (${hostCommand('ss', '-tnp', 'dport', '=', `:${port}`)}), and stop it or make it close them`;
+      : safeMessage`on ${isLoopback(culprit) ? 'this host' : culprit}, find the process that holds these connections (${hostCommand('ss', '-tnp', 'dport', '=', `:${port}`)}), and stop it or make it close them`;
   return {
     next: [
-      message`${search}. etcd then accepts connections again by itself`,
+      safeMessage`${search}. etcd then accepts connections again by itself`,
       'only if the clients need so many: raise LimitNOFILE in the unit of etcd or of the container runtime. It applies from the next start of etcd',
     ],
     isLastStep: true,
@@ -78,7 +79,7 @@ function correctForeignAddress(
 ): Steps {
   if (holder.kind === 'twin') {
     return [
-      `never start etcd here as ${holder.name}${hasWal ? ', or on this data, which is a copy of its data' : ''}`,
+      `never start etcd here as ${safeText(holder.name)}${hasWal ? ', or on this data, which is a copy of its data' : ''}`,
       message`to make this host a member, ${hasWal ? 'move its data directory aside, and ' : ''}choose a name and a peer URL with its own address. ${onOtherHost('member', 'add', 'NAME', 'PEER_URL', '--wait')} on a healthy member prints its settings`,
     ];
   }
@@ -95,9 +96,9 @@ function correctForeignAddress(
     aliases && `. If ${aliases} is meant to be this host, correct it in DNS or /etc/hosts instead`;
   return listSteps(
     holder.hasItsName
-      ? message`set ${setting('name')} to ${holder.ownName ?? 'the name of this host’s member'}`
+      ? safeMessage`set ${setting('name')} to ${holder.ownName ?? 'the name of this host’s member'}`
       : undefined,
-    message`put ${own} in place of ${wrong} in ${places}${inDns}`,
+    safeMessage`put ${own} in place of ${wrong} in ${places}${inDns}`,
     flagsHint,
   );
 }
@@ -124,7 +125,7 @@ function describeChange(lost: LostAddress, etcd: HostEtcd | undefined): Text {
     ? ' and make new certificates for it (a renewal keeps the old SANs)'
     : '';
   const restart = supervisorOf(etcd).manifest !== undefined ? ', restart the kubelet' : '';
-  const edit = `write ${address} in those lines${certificates}${restart}`;
+  const edit = `write ${safeText(address)} in those lines${certificates}${restart}`;
   if (peerUrl === undefined || lost.lacksWal) {
     return edit;
   }

@@ -1,3 +1,4 @@
+import { safeText } from '../../../../base/text/safe-text.js';
 import { listRecoverySave } from '../../../../messages/recovery-snapshot.js';
 import { onExamined, withoutCluster } from '../../../../messages/typed-command.js';
 import type { ProcessDetails } from '../../../evidence/configuration/details.js';
@@ -19,7 +20,7 @@ export const processCorrections: CorrectionTable<ProcessDetails> = {
         'compare them, and decide which data is to continue',
         withoutCluster('open', etcd?.dataDirectory ?? ''),
       ),
-      `leave only the manifest that names it in the kubelet's directory, as ${manifestName}`,
+      `leave only the manifest that names it in the kubelet's directory, as ${safeText(manifestName)}`,
     ),
   'deleted-data': () =>
     joinAdvice(
@@ -27,17 +28,17 @@ export const processCorrections: CorrectionTable<ProcessDetails> = {
       'stop etcd, and run triage again',
     ),
   'replaced-data': ({ live }, etcd) => {
-    const dataDirectory = etcd?.dataDirectory;
+    const dataDirectory = safeText(etcd?.dataDirectory ?? 'the data directory');
     const back =
       live === undefined
         ? 'undo the mount or the move'
-        : `move ${dataDirectory} aside if it exists, rename ${live} to ${dataDirectory}`;
+        : `move ${dataDirectory} aside if it exists, rename ${safeText(live)} to ${dataDirectory}`;
     return joinAdvice(
       buildStep(
         `do not restart etcd, because it would start on ${dataDirectory} without these writes. Save a snapshot now`,
         save,
       ),
-      `find out who replaced the directory, and which data is to continue. To keep every write: stop etcd, ${back}, and start etcd`,
+      `find out who replaced the directory, and which data is to continue. To keep every write: stop etcd, ${safeText(back)}, and start etcd`,
     );
   },
 };

@@ -1,3 +1,5 @@
+import { findOutage } from '../../../evidence/kubernetes/endpoint/state.js';
+import { isHalted } from '../../../evidence/kubernetes/etcd-outage.js';
 import type {
   HostApiServer,
   KubernetesEvidence,
@@ -60,4 +62,30 @@ export function findCauseInChecks(readiness: Readiness): LogCause | undefined {
     return 'etcd-unreachable';
   }
   return checks.some((name) => name.startsWith('kms-provider')) ? 'kms' : undefined;
+}
+
+/** The key of this host's API server stays in etcd for 15 s after the server stops, so that key does not count. */
+export function hasOtherApiServer(evidence: KubernetesEvidence): boolean {
+  const { items } = evidence.aliveApiServers;
+  const { address, hostAddresses } = evidence.hostApiServer ?? {};
+  const own = address === undefined ? hostAddresses : [address];
+  const hasOther = own === undefined ? items.length > 1 : items.some((each) => !own.includes(each));
+  // Without a load balancer, the other API servers do not help the clients of this host. A broken load balancer has a
+  // finding of its own.
+  const isCutOff =
+    findOutage(evidence) === undefined &&
+    evidence.kubeconfigs?.some(({ user, outcome }) => user === 'admin' && outcome === 'unreachable');
+  return hasOther && !isCutOff && !isHalted(evidence);
+}
+
+/** True when the only API server runs but is not ready, and slow or failing lists are the only known cause. */
+export function isHostApiServerWaitingForLists(evidence: KubernetesEvidence): boolean {
+  const { hostApiServer: server } = evidence;
+  if (server === undefined || hasOtherApiServer(evidence)) {
+    return false;
+  }
+  const { readiness } = server;
+  const isWaiting =
+    readiness.kind === 'silent' || (readiness.kind === 'not-ready' && !readiness.checks.includes('shutdown'));
+  return isWaiting && (findCause(server, evidence) ?? 'list') === 'list';
 }

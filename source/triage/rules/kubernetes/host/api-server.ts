@@ -5,8 +5,7 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import { isPlain, isReadWhole } from '../../../../keyspace/storage/kind-storage.js';
 import { hostCommand, onExamined, type TypedCommand } from '../../../../messages/typed-command.js';
 import { type Fact, quoteOwnLog } from '../../../evidence/facts.js';
-import { findOutage } from '../../../evidence/kubernetes/endpoint/state.js';
-import { isEtcdOut, isHalted } from '../../../evidence/kubernetes/etcd-outage.js';
+import { isEtcdOut } from '../../../evidence/kubernetes/etcd-outage.js';
 import type {
   ComponentUnit,
   HostApiServer,
@@ -36,7 +35,13 @@ import { judgeValues } from '../storage/damage.js';
 import { judgeEncryption } from '../storage/encryption.js';
 import { judgeStoredVersions } from '../storage/versions.js';
 import { isConversionReported } from '../webhooks.js';
-import { findCause, findCauseInChecks, findFault, isKubectlDown } from './api-server-fault.js';
+import {
+  findCause,
+  findCauseInChecks,
+  findFault,
+  hasOtherApiServer,
+  isKubectlDown,
+} from './api-server-fault.js';
 import { findOtherEtcd, findWrongEtcdServers } from './etcd-servers.js';
 import { explainMemoryKill, killedForMemory } from './memory-kill.js';
 import { addRestart, adviseOnEnd, describeUnit } from './units.js';
@@ -176,32 +181,6 @@ const adviceByCause: Readonly<Record<LogCause, FaultAdvice>> = {
     commands: [showDamaged],
   },
 };
-
-/** The key of this host's API server stays in etcd for 15 s after the server stops, so that key does not count. */
-export function hasOtherApiServer(evidence: KubernetesEvidence): boolean {
-  const { items } = evidence.aliveApiServers;
-  const { address, hostAddresses } = evidence.hostApiServer ?? {};
-  const own = address === undefined ? hostAddresses : [address];
-  const hasOther = own === undefined ? items.length > 1 : items.some((each) => !own.includes(each));
-  // Without a load balancer, the other API servers do not help the clients of this host. A broken load balancer has a
-  // finding of its own.
-  const isCutOff =
-    findOutage(evidence) === undefined &&
-    evidence.kubeconfigs?.some(({ user, outcome }) => user === 'admin' && outcome === 'unreachable');
-  return hasOther && !isCutOff && !isHalted(evidence);
-}
-
-/** True when the only API server runs but is not ready, and slow or failing lists are the only known cause. */
-export function isHostApiServerWaitingForLists(evidence: KubernetesEvidence): boolean {
-  const { hostApiServer: server } = evidence;
-  if (server === undefined || hasOtherApiServer(evidence)) {
-    return false;
-  }
-  const { readiness } = server;
-  const isWaiting =
-    readiness.kind === 'silent' || (readiness.kind === 'not-ready' && !readiness.checks.includes('shutdown'));
-  return isWaiting && (findCause(server, evidence) ?? 'list') === 'list';
-}
 
 export function judgeHostApiServer(evidence: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
   const { hostApiServer: server } = evidence;

@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { safeText } from '../../../../base/text/safe-text.js';
+import { moveFile } from '../../../../etcd/distributions/steps/operations.js';
 import { parking } from '../../../../host/manifests/directory.js';
 import { type HostCommand, hostCommand } from '../../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../../evidence/cluster/evidence.js';
@@ -63,9 +64,7 @@ export function listCopyMoves({ program, path, ignored = [] }: StaticPodEvidence
   const valid = [...ignored.filter(({ problem }) => problem === undefined).map((each) => each.path), path];
   const copies = valid.filter((each) => !hasUsualName(each, program));
   return copies.length < valid.length
-    ? copies.map((copy) =>
-        hostCommand('mv', '--backup=numbered', copy, `${parking.directory}/${basename(copy)}.copy`),
-      )
+    ? copies.map((copy) => moveFile(copy, `${parking.directory}/${basename(copy)}.copy`, '--backup=numbered'))
     : [];
 }
 

@@ -20,7 +20,7 @@ import type { Severity } from '../../../result/severity.js';
 import { type Codes, defineRule, type KubernetesVerdict, reportOk, type Verdict } from '../../rule.js';
 import { rewriteKubeconfig, rewriteManifest } from '../../steps/kubeadm-commands.js';
 import { isControllerDown } from '../controllers.js';
-import { hasOtherApiServer } from './api-server.js';
+import { hasOtherApiServer } from './api-server-fault.js';
 import { judgeCopies } from './manifest-copies.js';
 
 const codes = {

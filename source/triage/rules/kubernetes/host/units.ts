@@ -1,6 +1,7 @@
 /** The evidence and the advice for a program of the control plane that runs as a systemd unit. */
 
 import { safeText } from '../../../../base/text/safe-text.js';
+import { controlUnits } from '../../../../etcd/distributions/steps/operations.js';
 import { reloadUnits, showService } from '../../../../etcd/distributions/supervisors/unit.js';
 import { hostCommand } from '../../../../messages/typed-command.js';
 import type { ComponentUnit } from '../../../evidence/kubernetes/evidence.js';
@@ -29,8 +30,8 @@ function adviseStart({ unit, isDisabled }: ComponentUnit, next: string, needsRel
   return buildStep(
     next,
     ...(needsReload ? [reloadUnits.command] : []),
-    ...(isDisabled ? [hostCommand('systemctl', 'enable', unit)] : []),
-    hostCommand('systemctl', 'restart', unit),
+    ...(isDisabled ? [controlUnits('enable', [unit])] : []),
+    controlUnits('restart', [unit]),
   );
 }
 

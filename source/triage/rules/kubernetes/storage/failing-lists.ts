@@ -1,6 +1,6 @@
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import type { Verdict } from '../../rule.js';
-import { isHostApiServerWaitingForLists } from '../host/api-server.js';
+import { isHostApiServerWaitingForLists } from '../host/api-server-fault.js';
 
 /** A warning about stored values becomes the likely cause when an API server is not ready for no other known reason. */
 export const promoteWhenListsFail =

@@ -20,7 +20,7 @@ import { formatNames } from '../../../evidence/kubernetes/names.js';
 import { formatResource, listLiveKinds } from '../../../evidence/kubernetes/storage.js';
 import { buildTitle } from '../../../evidence/title.js';
 import { type Codes, defineRule, reportOk, type Verdict } from '../../rule.js';
-import { isHostApiServerWaitingForLists } from '../host/api-server.js';
+import { isHostApiServerWaitingForLists } from '../host/api-server-fault.js';
 import { promoteWhenListsFail } from './failing-lists.js';
 
 const codes = {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import { knownCauses } from '../../../../../source/triage/causes/catalogue.js';
 import { explainWalCreation } from '../../../../../source/triage/collect/start/examine-logs.js';
 import { quoteOwnLog } from '../../../../../source/triage/evidence/facts.js';
-import { knownCauses } from '../../../../../source/triage/evidence/start/causes/catalogue.js';
 import { adviseOnCause } from '../../../../../source/triage/rules/start/correction.js';
 import { stepsText } from '../../../../support/triage/steps-text.js';
 import { test } from '../../../../support/untimed-test.js';

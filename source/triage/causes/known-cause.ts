@@ -1,6 +1,6 @@
-import type { Text } from '../../../../messages/message.js';
-import type { Title } from '../../title.js';
-import type { RequiredFact } from '../witness.js';
+import type { Text } from '../../messages/message.js';
+import type { RequiredFact } from '../evidence/start/witness.js';
+import type { Title } from '../evidence/title.js';
 
 /** A kind of cause. docs/reference/start-failures.md is made from these records. */
 export interface KnownCause {

@@ -1,8 +1,8 @@
 /** The messages of the programs that start etcd: the kubelet, the container runtime, systemd and the kernel. */
 
-import { message, setting } from '../../../../messages/message.js';
-import { hostCommand } from '../../../../messages/typed-command.js';
-import { buildTitle } from '../../title.js';
+import { message, setting } from '../../messages/message.js';
+import { hostCommand } from '../../messages/typed-command.js';
+import { buildTitle } from '../evidence/title.js';
 import type { Catalogue } from './known-cause.js';
 
 /** Messages with which the kubelet exits. While it is down, no static pod is started. */

@@ -1,8 +1,9 @@
 /** The messages of etcd 3.4 to 3.7, of its bbolt and Raft, and of k3s and RKE2. */
 
-import { markRestart, message, setting } from '../../../../messages/message.js';
-import { hostCommand, onExamined } from '../../../../messages/typed-command.js';
-import { validityTraits } from '../../configuration/validity.js';
+import { controlUnits } from '../../etcd/distributions/steps/operations.js';
+import { markRestart, message, setting } from '../../messages/message.js';
+import { hostCommand, onExamined } from '../../messages/typed-command.js';
+import { validityTraits } from '../evidence/configuration/validity.js';
 import type { Catalogue } from './known-cause.js';
 
 /**
@@ -14,7 +15,7 @@ const hostMessages = {
     requires: ['same-settings'],
     title: 'the sandbox of its unit lacks or denies a path',
     concerns: 'configuration',
-    correction: message`check that each path in ReadWritePaths=, BindPaths= and similar settings of the unit exists, and run "${hostCommand('systemctl', 'daemon-reload')}"`,
+    correction: message`check that each path in ReadWritePaths=, BindPaths= and similar settings of the unit exists, and run "${controlUnits('daemon-reload', [])}"`,
   },
   'disk-full': {
     texts: ['no space left on device', 'disk quota exceeded'],
