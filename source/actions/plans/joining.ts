@@ -11,12 +11,11 @@ import { comment, type Script } from '../../messages/script.js';
 import { onExamined } from '../../messages/typed-command.js';
 import { explainDataGap } from '../../triage/advise.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { isRunning, isUnstarted } from '../../triage/evidence/cluster/member-state.js';
 import {
   describeRefusal,
   findRespondingMembers,
   findVoters,
-  isRunning,
-  isUnstarted,
   memberLabel,
 } from '../../triage/evidence/cluster/responding-members.js';
 import {

@@ -10,16 +10,19 @@ import { explainDataGap, promotionCommand } from '../../triage/advise.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { mayRun } from '../../triage/evidence/cluster/margin.js';
 import { findMembersInContact } from '../../triage/evidence/cluster/measured-members.js';
+import {
+  isLost,
+  isOutOfReach,
+  isRunning,
+  isUnstarted,
+  mayBeHealthy,
+} from '../../triage/evidence/cluster/member-state.js';
 import { raftLag, raftLagWarning } from '../../triage/evidence/cluster/raft-lag.js';
 import {
   describeRefusal,
   findCutOffVoters,
   findRespondingLeader,
   findVoters,
-  isOutOfReach,
-  isRunning,
-  isUnstarted,
-  mayBeHealthy,
   mayVoteUnpublished,
   memberLabel,
   quorumSize,
@@ -124,11 +127,11 @@ function checkRemoval(evidence: ClusterEvidence, { id, name }: PlanMember): read
   }
   const text = describeRemoval(name, removal);
   const keepsQuorum = removal.leftResponding >= removal.needed;
-  const isLost = !isRunning(member) && !isOutOfReach(member);
+  const isGone = !isRunning(member) && !isOutOfReach(member);
   const staying = findVoters(evidence).filter((each) => each !== member);
   return [
     // Removing a lost member costs no margin, so this host need not reach the voters that stay.
-    ...(isLost && keepsQuorum ? [] : checkInReach(staying)),
+    ...(isGone && keepsQuorum ? [] : checkInReach(staying)),
     keepsQuorum ? passCheck(text) : failCheck(text),
     ...checkIsLost(evidence, member),
   ];
@@ -162,7 +165,7 @@ function checkIsLost(evidence: ClusterEvidence, member: MemberEvidence): readonl
   if (contact !== undefined) {
     return [cautionCheck(contact)];
   }
-  return mayBeHealthy(status.why)
+  return mayBeHealthy(member)
     ? [cautionCheck(`${name} may be healthy, it could not be probed: ${findFailure(status)}`)]
     : [];
 }
@@ -259,7 +262,7 @@ function checkLoopbackPeers({ members }: ClusterEvidence, planned: NewMember): r
 
 /** Returns the first voting member that does not respond for a reason that may be its own. */
 export function findSilentVoter(evidence: ClusterEvidence): MemberEvidence | undefined {
-  return findVoters(evidence).find(({ status }) => !status.known && !mayBeHealthy(status.why));
+  return findVoters(evidence).find(isLost);
 }
 
 /**

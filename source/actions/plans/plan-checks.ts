@@ -9,13 +9,13 @@ import { hasDifferentData } from '../../triage/evidence/cluster/data-groups.js';
 import { findDefects, findFixedVersion } from '../../triage/evidence/cluster/defects.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { measureMargin } from '../../triage/evidence/cluster/margin.js';
+import { isOfOtherCluster, isOutOfReach } from '../../triage/evidence/cluster/member-state.js';
 import {
   describeRefusal,
   findCutOffVoters,
   findLeader,
   findRespondingMembers,
   findVoters,
-  isOutOfReach,
   memberLabel,
 } from '../../triage/evidence/cluster/responding-members.js';
 import { hasAlarm, reclaimableBytes } from '../../triage/evidence/cluster/storage.js';
@@ -135,7 +135,7 @@ export function checkResponding(evidence: ClusterEvidence): PlanCheck {
   if (unlisted !== undefined) {
     return unlisted;
   }
-  const stray = evidence.members.find(({ status }) => !status.known && status.why.reason === 'other-cluster');
+  const stray = evidence.members.find(isOfOtherCluster);
   if (stray !== undefined) {
     return failCheck(`${memberLabel(stray)} runs as another cluster`);
   }

@@ -7,7 +7,7 @@ import { comment, type Script, userShell } from '../../messages/script.js';
 import { onExamined } from '../../messages/typed-command.js';
 import { planPortForwards, replacePodCommand } from '../../triage/advise.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { isOutOfReach } from '../../triage/evidence/cluster/responding-members.js';
+import { isOutOfReach } from '../../triage/evidence/cluster/member-state.js';
 import type { NewMember } from './plan.js';
 
 /** A member that has started must keep its volume, because the leader remembers which entries it has. */

@@ -11,13 +11,8 @@ import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findMeasuredMembers } from '../../triage/evidence/cluster/measured-members.js';
-import {
-  isRunning,
-  isUnstarted,
-  mayBeHealthy,
-  mayVoteUnpublished,
-  memberLabel,
-} from '../../triage/evidence/cluster/responding-members.js';
+import { isRunning, isUnstarted, mayBeHealthy } from '../../triage/evidence/cluster/member-state.js';
+import { mayVoteUnpublished, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
 import { findNewPod, planJoining } from './joining.js';
 import {
   checkMembership,
@@ -236,8 +231,8 @@ function checkOthers(
 
 /** A member that was not probed counts as lost only if the other members' metrics could show that it runs. */
 function checkProbed(evidence: ClusterEvidence, lost: MemberEvidence): readonly PlanCheck[] {
-  const { id = noMemberId, status, contact } = lost;
-  const isProbed = status.known || !mayBeHealthy(status.why);
+  const { id = noMemberId, contact } = lost;
+  const isProbed = !mayBeHealthy(lost);
   const isObservedByPeers = contact !== undefined || findMeasuredMembers(evidence).length > 0;
   if (isProbed || isObservedByPeers) {
     return [];

@@ -4,6 +4,7 @@ import { captureResult } from '../../etcd/client/capture-result.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
 import type { Text } from '../../messages/message.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { isInState } from '../../triage/evidence/cluster/member-state.js';
 import { describeMissingMembers } from '../../triage/evidence/cluster/responding-members.js';
 import { MetricsReader } from '../../triage/probe.js';
 import { BatchChecks } from './effects/batch-checks.js';
@@ -112,8 +113,8 @@ export class StepGate {
       return [];
     }
     const ageMs = this.#ports.nowMs() - evidence.probedAtMs - evidence.durationMs;
-    return evidence.members.flatMap(({ endpoint, status }) =>
-      ageMs < recentSilenceMs && !status.known && status.why.reason === 'timeout' ? (endpoint ?? []) : [],
+    return evidence.members.flatMap((member) =>
+      ageMs < recentSilenceMs && isInState(member, 'timeout') ? (member.endpoint ?? []) : [],
     );
   }
 

@@ -1,6 +1,7 @@
 import { formatCount } from '../../base/text/quantities.js';
 import type { MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { isRunning, quorumSize } from '../../triage/evidence/cluster/responding-members.js';
+import { isRunning } from '../../triage/evidence/cluster/member-state.js';
+import { quorumSize } from '../../triage/evidence/cluster/responding-members.js';
 
 /**
  * Completes "The cluster then has …": the voting members, and how many of them may fail.

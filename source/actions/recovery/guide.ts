@@ -21,6 +21,12 @@ import {
 import { isDefragmenting } from '../../triage/evidence/cluster/defragmentation.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { mayRun, measureMargin } from '../../triage/evidence/cluster/margin.js';
+import {
+  isInState,
+  isRunning,
+  isUnstarted,
+  mayBeHealthy,
+} from '../../triage/evidence/cluster/member-state.js';
 import { findNewerEntryCrash, type NewerEntryCrash } from '../../triage/evidence/cluster/newer-entry.js';
 import { describeTunnelView, isLoginImpossible, isQuorumLost } from '../../triage/evidence/cluster/quorum.js';
 import {
@@ -28,11 +34,7 @@ import {
   findRespondingMembers,
   findVoters,
   hasNeverRun,
-  isOutOfReach,
-  isRunning,
   isUnpublished,
-  isUnstarted,
-  mayBeHealthy,
   memberLabel,
   namesOf,
   type RespondingMember,
@@ -272,9 +274,7 @@ function describeNeed(evidence: ClusterEvidence): string {
   const silent = evidence.members.filter(
     (each) => !each.status.known && (!each.isLearner || isUnstarted(each)),
   );
-  const unread = silent.filter(
-    (each) => (!each.status.known && mayBeHealthy(each.status.why)) || mayRun(evidence, each),
-  );
+  const unread = silent.filter((each) => mayBeHealthy(each) || mayRun(evidence, each));
   const absent = silent.filter((each) => !unread.includes(each));
   const describe = (members: readonly MemberEvidence[], one: string, many: string) =>
     members.length === 0 ? [] : `${namesOf(members)} ${members.length === 1 ? one : many}`;
@@ -399,7 +399,7 @@ function explainPossibleQuorum(
   if (path !== undefined) {
     return describeBrokenPath(evidence, path);
   }
-  const unprobed = findVoters(evidence).filter(({ status }) => !status.known && mayBeHealthy(status.why));
+  const unprobed = findVoters(evidence).filter(mayBeHealthy);
   const { spare } = measureMargin(evidence);
   if (unprobed.length > 0 && spare + unprobed.length >= 0) {
     return {
@@ -535,10 +535,7 @@ function describeFirstSteps(evidence: ClusterEvidence): readonly Text[] {
   }
   const silent = findVoters(evidence).filter(
     (member) =>
-      !member.status.known &&
-      member.status.why.reason !== 'not-permitted' &&
-      !isOutOfReach(member) &&
-      !isUnstarted(member) &&
+      !isInState(member, 'responding', 'not-permitted', 'out-of-reach', 'not-started') &&
       !isResponding(evidence, member) &&
       member !== explained &&
       // The procedure starts the members that share this host.

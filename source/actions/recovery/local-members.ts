@@ -21,10 +21,10 @@ import {
   saveGroupCommand,
 } from '../../triage/advise.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { isRunning } from '../../triage/evidence/cluster/member-state.js';
 import { hasQuorum } from '../../triage/evidence/cluster/quorum.js';
 import {
   findVoters,
-  isRunning,
   memberLabel,
   quorumSize,
   type RespondingMember,

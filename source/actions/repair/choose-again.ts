@@ -1,8 +1,9 @@
 /** Decides whether the remedy of a confirmed repair still fits the host, from a second diagnosis. */
 
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { isRunning } from '../../triage/evidence/cluster/member-state.js';
 import { hasQuorum } from '../../triage/evidence/cluster/quorum.js';
-import { isRunning, memberLabel, namesOf } from '../../triage/evidence/cluster/responding-members.js';
+import { memberLabel, namesOf } from '../../triage/evidence/cluster/responding-members.js';
 import { findDownMember } from '../../triage/evidence/host/down-member.js';
 import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
 import type { Finding } from '../../triage/result/finding.js';

@@ -11,6 +11,7 @@ import { readIds } from '../../host/member-data/stored-ids.js';
 import { findValue } from '../../host/probe-result.js';
 import { findProcessStart, startSlackMs } from '../../host/process-start.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { isInState } from '../../triage/evidence/cluster/member-state.js';
 import { findLoginRefusal, hasQuorum, isQuorumLost } from '../../triage/evidence/cluster/quorum.js';
 import { findDownMember } from '../../triage/evidence/host/down-member.js';
 import {
@@ -158,8 +159,7 @@ async function checkCondition(
 }
 
 function isResponding(evidence: ClusterEvidence): boolean {
-  const status = findMemberOnHost(evidence)?.status;
-  return status !== undefined && (status.known || status.why.reason === 'not-permitted');
+  return isInState(findMemberOnHost(evidence), 'responding', 'not-permitted');
 }
 
 /** etcd checks a login only after a quorum has responded. */

@@ -14,11 +14,8 @@ import { readRescues } from '../../etcd/identity/rescue-record.js';
 import { countKeys } from '../../local/served-data.js';
 import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
-import {
-  findRespondingMembers,
-  isUnstarted,
-  newestRevision,
-} from '../../triage/evidence/cluster/responding-members.js';
+import { isUnstarted } from '../../triage/evidence/cluster/member-state.js';
+import { findRespondingMembers, newestRevision } from '../../triage/evidence/cluster/responding-members.js';
 import { omitSecededMembers } from '../../triage/evidence/split-brain/sides.js';
 import { probeCluster } from '../../triage/probe.js';
 import type { DataStep, PlanDraft, PlanResult } from '../plans/plan.js';

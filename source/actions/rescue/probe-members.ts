@@ -21,6 +21,7 @@ import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import type { HostFiles } from '../../host/host-files.js';
 import { isLoopback, isLoopbackUrl } from '../../host/network/address-syntax.js';
+import { isInState } from '../../triage/evidence/cluster/member-state.js';
 import { requestStatus } from '../../triage/probe.js';
 import { findBlockingRules, findResponsivePort } from '../../triage/probe-host.js';
 import { readClaim } from './cluster-claim.js';
@@ -206,6 +207,6 @@ async function requestAnyStatus(endpoints: readonly string[], { client, nowMs, s
   });
   return {
     served,
-    needsLogin: statuses.some((status) => !status.known && status.why.reason === 'not-permitted'),
+    needsLogin: statuses.some((status) => isInState({ status }, 'not-permitted')),
   };
 }

@@ -1,7 +1,7 @@
 import { hexId } from '../../base/text/quantities.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { isRunning } from '../../triage/evidence/cluster/responding-members.js';
+import { isRunning } from '../../triage/evidence/cluster/member-state.js';
 import { formatFacts } from '../../triage/evidence/facts.js';
 import { omitOtherSides } from '../../triage/evidence/split-brain/sides.js';
 import { MetricsReader, probeCluster, type ReadHost, skipUnrelatedHost } from '../../triage/probe.js';

@@ -16,6 +16,7 @@ import { openHost } from '../../host/host-files.js';
 import { buildProbeFailure } from '../../host/probe-result.js';
 import { findDataGroups } from '../../triage/evidence/cluster/data-groups.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { isInState } from '../../triage/evidence/cluster/member-state.js';
 import { findRespondingMembers } from '../../triage/evidence/cluster/responding-members.js';
 import { findSilentEndpoints } from '../../triage/evidence/cluster/silent-endpoints.js';
 import { findDownMember } from '../../triage/evidence/host/down-member.js';
@@ -229,8 +230,8 @@ async function countDifferingKeys(
  */
 async function addPeerPorts(evidence: ClusterEvidence, timeoutMs: number): Promise<ClusterEvidence> {
   const members = evidence.members.map(async (member) => {
-    const { status, peerUrls } = member;
-    const isUnasked = !status.known && status.why.reason === 'not-asked';
+    const { peerUrls } = member;
+    const isUnasked = isInState(member, 'not-asked');
     if (evidence.quorumRead.known || !isUnasked || peerUrls.length === 0) {
       return member;
     }

@@ -6,7 +6,8 @@ import type { MemberChange } from '../../actions/plans/member-change.js';
 import { calendarDay, clockTime, formatNumber } from '../../base/text/quantities.js';
 import { revisionsToKeep } from '../../triage/evidence/cluster/default-arguments.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { mayBeHealthy, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
+import { isLost } from '../../triage/evidence/cluster/member-state.js';
+import { memberLabel } from '../../triage/evidence/cluster/responding-members.js';
 import { alarmsOf } from '../../triage/evidence/cluster/storage.js';
 import type { Intent, MemberAction } from '../state/intent.js';
 import { replacedText } from '../state/session.js';
@@ -115,7 +116,7 @@ export function chooseAction(
 
 /** A member that does not respond is the most likely member to change. */
 function selectLostMember({ evidence }: ActionsState): readonly Intent[] {
-  const lost = evidence?.members.find(({ status }) => !status.known && !mayBeHealthy(status.why));
+  const lost = evidence?.members.find(isLost);
   return lost?.id === undefined ? [] : [{ type: 'select-member', id: lost.id }];
 }
 

@@ -12,13 +12,8 @@ import type {
   MemberEvidence,
   QuorumRead,
 } from '../../triage/evidence/cluster/evidence.js';
-import {
-  findLeader,
-  isInconclusive,
-  isRunning,
-  labelOf,
-  listStatuses,
-} from '../../triage/evidence/cluster/responding-members.js';
+import { isRunning, isUnprobed, stateOf } from '../../triage/evidence/cluster/member-state.js';
+import { findLeader, labelOf, listStatuses } from '../../triage/evidence/cluster/responding-members.js';
 import { findLocal, hasFailedStart } from '../../triage/evidence/host/own-member.js';
 import { nameStore } from '../../triage/evidence/sql-store/store.js';
 import type { Judge } from '../../triage/judge.js';
@@ -444,7 +439,7 @@ function isUnchanged(evidence: ClusterEvidence, before: ClusterEvidence | undefi
 
 /** True if the members refuse our requests. They may be healthy, and a refusal costs them little. */
 function isShutOut({ members }: ClusterEvidence): boolean {
-  return members.every(({ status }) => !status.known && isInconclusive(status.why));
+  return members.every(isUnprobed);
 }
 
 /**
@@ -452,9 +447,10 @@ function isShutOut({ members }: ClusterEvidence): boolean {
  * responds.
  */
 function summarizeStatuses({ members }: ClusterEvidence): string | undefined {
-  const signs = members.map(({ status }) => {
+  const signs = members.map((member) => {
+    const { status } = member;
     if (!status.known) {
-      return isInconclusive(status.why) ? status.why.reason : undefined;
+      return isUnprobed(member) ? stateOf(member) : undefined;
     }
     return [status.value.memberId, status.value.leader, status.value.term, status.value.revision].join(' ');
   });

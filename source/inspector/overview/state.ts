@@ -7,7 +7,7 @@ import type { RoutineIndex } from '../../keyspace/watch/routines/routine-index.j
 import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
 import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { mayBeHealthy } from '../../triage/evidence/cluster/responding-members.js';
+import { isLost } from '../../triage/evidence/cluster/member-state.js';
 import type { Judge } from '../../triage/judge.js';
 import type { Chain } from '../../triage/result/chain.js';
 import type { Finding } from '../../triage/result/finding.js';
@@ -160,6 +160,6 @@ export const initialOverview: OverviewState = {
 
 /** True if no member responds, so that all that was read earlier may be out of date. */
 export function isCutOff({ downSinceMs, evidence }: OverviewState): boolean {
-  const isSilent = evidence?.members.every(({ status }) => !status.known && !mayBeHealthy(status.why));
+  const isSilent = evidence?.members.every(isLost);
   return downSinceMs !== undefined || isSilent === true;
 }

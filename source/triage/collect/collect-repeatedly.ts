@@ -2,6 +2,7 @@ import { responseTimeoutMs } from '../../etcd/client/capture-result.js';
 import type { HostFiles } from '../../host/host-files.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
 import { findMeasuredMembers } from '../evidence/cluster/measured-members.js';
+import { isInState } from '../evidence/cluster/member-state.js';
 import { findRespondingMembers } from '../evidence/cluster/responding-members.js';
 import { findDownMember } from '../evidence/host/down-member.js';
 import { listLocalViews } from '../evidence/host/own-member.js';
@@ -115,7 +116,7 @@ async function sampleCluster(
   let evidence = first;
   const startMs = ports.nowMs();
   const isQuick = () =>
-    evidence.members.every(({ status }) => status.known || status.why.reason !== 'timeout') &&
+    !evidence.members.some((member) => isInState(member, 'timeout')) &&
     ((evidence.clusterId !== undefined && evidence.members.some(({ route }) => route === 'advertised')) ||
       evidence.durationMs < responseTimeoutMs(ports.client));
   const mayContinue = () => !ports.signal.aborted && isQuick();

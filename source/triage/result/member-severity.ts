@@ -1,10 +1,6 @@
 import type { MemberEvidence } from '../evidence/cluster/evidence.js';
-import {
-  isInconclusive,
-  isRunning,
-  isUnstarted,
-  memberLabel,
-} from '../evidence/cluster/responding-members.js';
+import { isRunning, isUnprobed, isUnstarted } from '../evidence/cluster/member-state.js';
+import { memberLabel } from '../evidence/cluster/responding-members.js';
 import { type Finding, isAbout } from './finding.js';
 import type { Severity } from './severity.js';
 
@@ -13,11 +9,11 @@ import type { Severity } from './severity.js';
  * another member has a peer connection to it.
  */
 export function memberSeverity(member: MemberEvidence, findings: readonly Finding[]): Severity {
-  if (!member.status.known && !isRunning(member)) {
+  if (!isRunning(member)) {
     if (isUnstarted(member)) {
       return 'warning';
     }
-    return isInconclusive(member.status.why) ? 'unknown' : 'critical';
+    return isUnprobed(member) ? 'unknown' : 'critical';
   }
   const label = memberLabel(member);
   const own = findings.filter((finding) => isAbout(finding, label)).map(({ severity }) => severity);

@@ -20,6 +20,7 @@ import {
   removalCommand,
 } from '../../../triage/advise.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import { isRunning } from '../../../triage/evidence/cluster/member-state.js';
 import { findNewerEntryCrash } from '../../../triage/evidence/cluster/newer-entry.js';
 import {
   findLoginRefusal,
@@ -27,7 +28,7 @@ import {
   isQuorumLost,
   listRequiredUnstartedVoters,
 } from '../../../triage/evidence/cluster/quorum.js';
-import { isRunning, memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
+import { memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
 import { describeLocalData, findNewestLocal } from '../../../triage/evidence/data-directories/local-data.js';
 import {
   type DownMember,

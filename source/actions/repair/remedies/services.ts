@@ -10,13 +10,9 @@ import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import { adviseOnCause, listBalancerSteps } from '../../../triage/advise.js';
 import type { CauseId } from '../../../triage/causes/catalogue.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import { isUnstarted } from '../../../triage/evidence/cluster/member-state.js';
 import { hasQuorum } from '../../../triage/evidence/cluster/quorum.js';
-import {
-  findVoters,
-  isUnstarted,
-  namesOf,
-  quorumSize,
-} from '../../../triage/evidence/cluster/responding-members.js';
+import { findVoters, namesOf, quorumSize } from '../../../triage/evidence/cluster/responding-members.js';
 import {
   type DownMember,
   findDownMember,

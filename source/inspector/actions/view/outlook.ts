@@ -12,12 +12,8 @@ import { byteSize, duration, formatCount } from '../../../base/text/quantities.j
 import type { Tone } from '../../../base/text/row.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence, MemberStatus } from '../../../triage/evidence/cluster/evidence.js';
-import {
-  labelOf,
-  listStatuses,
-  mayBeHealthy,
-  memberLabel,
-} from '../../../triage/evidence/cluster/responding-members.js';
+import { isLost } from '../../../triage/evidence/cluster/member-state.js';
+import { labelOf, listStatuses, memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
 import { alarmsOf, hasAlarm } from '../../../triage/evidence/cluster/storage.js';
 import type { ActionItem } from '../list.js';
 import { findCompaction, type SpaceState } from '../space-state.js';
@@ -126,7 +122,7 @@ function describeAlarms(evidence: ClusterEvidence): Outlook {
 }
 
 function describeLostMembers({ members }: ClusterEvidence): Outlook | undefined {
-  const lost = members.filter(({ status }) => !status.known && !mayBeHealthy(status.why)).map(memberLabel);
+  const lost = members.filter(isLost).map(memberLabel);
   const gain = `${formatList(lost)} ${lost.length === 1 ? 'does' : 'do'} not respond`;
   return lost.length === 0 ? undefined : { gain, tone: 'warning' };
 }

@@ -7,7 +7,8 @@ import { findFailure } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { measureMargin } from '../../../triage/evidence/cluster/margin.js';
 import { isMeasurable } from '../../../triage/evidence/cluster/measured-members.js';
-import { describeResponding, isInconclusive } from '../../../triage/evidence/cluster/responding-members.js';
+import { isUnprobed } from '../../../triage/evidence/cluster/member-state.js';
+import { describeResponding } from '../../../triage/evidence/cluster/responding-members.js';
 import type { RuleId } from '../../../triage/result/finding.js';
 import { type Finding, findSign } from '../../../triage/result/finding.js';
 import { chooseEvents } from '../../../triage/result/recent/choose-events.js';
@@ -75,7 +76,7 @@ function silenceRows({ members, membership, isProxied }: ClusterEvidence, width:
   if (isProxied === true) {
     return paragraph(findFailure(membership) ?? '', width, 'dim');
   }
-  if (members.some(({ status }) => status.known || !isInconclusive(status.why))) {
+  if (!members.every(isUnprobed)) {
     return [];
   }
   const reasons = new Set(members.map(({ status }) => findFailure(status) ?? ''));

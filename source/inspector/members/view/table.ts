@@ -24,12 +24,15 @@ import {
   listDifferences,
   type SettingId,
 } from '../../../triage/evidence/cluster/member-settings.js';
+import {
+  isOfOtherCluster,
+  isUnstarted,
+  mayBeHealthy,
+} from '../../../triage/evidence/cluster/member-state.js';
 import { raftLag, raftLagWarning } from '../../../triage/evidence/cluster/raft-lag.js';
 import {
   findRespondingLeader,
   findRole,
-  isUnstarted,
-  mayBeHealthy,
   memberLabel,
 } from '../../../triage/evidence/cluster/responding-members.js';
 import { measureQuotaUse } from '../../../triage/evidence/cluster/storage.js';
@@ -253,7 +256,7 @@ function roleCell(member: MemberEvidence, status: MemberStatus | undefined, evid
     if (isUnstarted(member)) {
       return span('added', 'warning');
     }
-    if (!member.status.known && member.status.why.reason === 'other-cluster') {
+    if (isOfOtherCluster(member)) {
       return span('foreign', 'critical');
     }
 
@@ -261,8 +264,9 @@ function roleCell(member: MemberEvidence, status: MemberStatus | undefined, evid
     if (role !== undefined) {
       return span(role, 'dim');
     }
-    const mayRun = !member.status.known && mayBeHealthy(member.status.why);
-    return mayRun ? span('unknown', 'dim') : span(describeSilence(member, evidence), 'critical');
+    return mayBeHealthy(member)
+      ? span('unknown', 'dim')
+      : span(describeSilence(member, evidence), 'critical');
   }
   if (status.leader === status.memberId) {
     return span('leader', 'accent');

@@ -16,13 +16,13 @@ import type {
 } from '../../evidence/cluster/evidence.js';
 import { extendHistory } from '../../evidence/cluster/history.js';
 import {
-  advertisesLoopback,
   isDown,
   isInconclusive,
-  isListedAsNew,
-  mayBeHealthy,
-  twinReason,
-} from '../../evidence/cluster/responding-members.js';
+  isInState,
+  isLost,
+  isOutOfReach,
+} from '../../evidence/cluster/member-state.js';
+import { advertisesLoopback, isListedAsNew, twinReason } from '../../evidence/cluster/responding-members.js';
 import { addPeerContact } from '../peers/peer-contact.js';
 import { createTimeoutSignal, type ProbePorts, requestStatus } from '../requests.js';
 import { findRevisionConflict } from './compare-data.js';
@@ -126,7 +126,7 @@ async function nameSqlStore(context: ProbeContext, isListLikeProxy: boolean): Pr
 /** A member that refuses its status still says whether it has a leader: without one, it serves no login. */
 const listResponding = (members: readonly MemberEvidence[]): readonly MemberEvidence[] => [
   ...members.filter(({ status }) => status.known),
-  ...members.filter(({ status }) => !status.known && status.why.reason === 'not-permitted'),
+  ...members.filter((each) => isInState(each, 'not-permitted')),
 ];
 
 /**
@@ -138,7 +138,7 @@ function preferVoterFailure(
   members: readonly MemberEvidence[],
 ): ProbeResult<QuorumRead> {
   const statuses = members.filter(({ isLearner }) => !isLearner).map(({ status }) => status);
-  const failures = statuses.flatMap((status) => (status.known || mayBeHealthy(status.why) ? [] : [status]));
+  const failures = statuses.filter((status) => isLost({ status }));
   const isRefusedByLearner = !read.known && read.why.reason === 'not-supported';
   return (isRefusedByLearner && failures.length === statuses.length ? failures[0] : undefined) ?? read;
 }
@@ -273,12 +273,12 @@ async function probeMember(
   const indirect =
     direct ??
     [...local, ...(await Promise.all(pending))].find((result) => isMember(result, listed, clusterId));
-  const withheld = advertised.find(({ status }) => !status.known && status.why.reason === 'out-of-reach');
+  const withheld = advertised.find(isOutOfReach);
   const found = indirect ?? withheld ?? local[0] ?? advertised[0];
   const route: MemberEvidence['route'] =
     indirect === undefined ? 'none' : direct ? 'advertised' : 'configured';
-  const isLost = found === undefined || (hasLoopbackOnly && route === 'none' && local.length === 0);
-  const status = isLost
+  const hasNoUrl = found === undefined || (hasLoopbackOnly && route === 'none' && local.length === 0);
+  const status = hasNoUrl
     ? buildNotProbedResult(listed, hasLoopbackOnly)
     : statusOf(found, route !== 'none', clusterId);
   const endpoint = found?.endpoint;
@@ -293,7 +293,7 @@ async function probeMember(
     endpoint,
     route,
     ...(route === 'configured' && advertised.some(isDown) && { isAdvertisedSilent: true as const }),
-    ...(route !== 'advertised' && withheld !== undefined && !isLost && { isWithheld: true as const }),
+    ...(route !== 'advertised' && withheld !== undefined && !hasNoUrl && { isWithheld: true as const }),
     ...(endpoint !== undefined && isPlain(endpoint) && { isOutsideTls: true as const }),
     status,
     ...(await readCertificate(context, endpoint, hadHandshake(status), before)),
@@ -307,7 +307,7 @@ async function probeMember(
  * refused this user, and a certificate that was rejected.
  */
 function hadHandshake(status: ProbeResult<MemberStatus>): boolean {
-  return status.known || status.why.reason === 'not-permitted' || status.why.reason === 'tls';
+  return isInState({ status }, 'responding', 'not-permitted', 'tls');
 }
 
 /**

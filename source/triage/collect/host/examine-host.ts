@@ -13,7 +13,7 @@ import { observe, observeOrDefault } from '../../../host/observe.js';
 import { buildProbeFailure, findValue } from '../../../host/probe-result.js';
 import { readLoadedState } from '../../../host/systemd/loaded-state.js';
 import type { ClusterEvidence, HostEvidence, LocalInstallation } from '../../evidence/cluster/evidence.js';
-import { isRunning, isUnstarted } from '../../evidence/cluster/responding-members.js';
+import { isRunning, isUnstarted } from '../../evidence/cluster/member-state.js';
 import { listUnreachedEndpoints } from '../../evidence/host/missed-listener.js';
 import {
   changeLocal,

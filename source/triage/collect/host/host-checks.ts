@@ -8,6 +8,7 @@ import type {
   LocalInstallation,
   MemberEvidence,
 } from '../../evidence/cluster/evidence.js';
+import { isInState } from '../../evidence/cluster/member-state.js';
 import {
   findHostEtcd,
   findLocal,
@@ -66,8 +67,7 @@ export async function checkHost(
 }
 
 function findRefusingEndpoint(evidence: ClusterEvidence, { clientUrls }: HostEtcd): string | undefined {
-  const status = findMemberOnHost(evidence)?.status;
-  return status?.known === false && status.why.reason === 'tls'
+  return isInState(findMemberOnHost(evidence), 'tls')
     ? clientUrls.find((url) => url.startsWith('https:'))
     : undefined;
 }

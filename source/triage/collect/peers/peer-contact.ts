@@ -8,7 +8,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { MetricsReading } from '../../../etcd/metrics/reading.js';
 import { buildProbeFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../../evidence/cluster/evidence.js';
-import { advertisesLoopback, isUnpublished, isUnstarted } from '../../evidence/cluster/responding-members.js';
+import { isDown, isInState, isUnstarted } from '../../evidence/cluster/member-state.js';
+import { advertisesLoopback, isUnpublished } from '../../evidence/cluster/responding-members.js';
 import { findLocalOf } from '../../evidence/host/own-member.js';
 import type { EndpointResult, ProbeContext } from '../cluster/probe-context.js';
 import { requestMetrics } from '../requests.js';
@@ -86,14 +87,13 @@ const isBehindTunnel = (members: readonly MemberEvidence[], configured: readonly
 /** True if this client may not ask the member, or lacks the files for its handshake. */
 const isShutOut = ({ isWithheld, isOutsideTls, status }: MemberEvidence): boolean =>
   isWithheld === true ||
-  (!status.known &&
-    (status.why.lacksTlsFile === true || (isOutsideTls === true && status.why.reason === 'not-asked')));
+  (!status.known && status.why.lacksTlsFile === true) ||
+  (isOutsideTls === true && isInState({ status }, 'not-asked'));
 
-const isUnreached = ({ id, status, clientUrls }: MemberEvidence): boolean =>
-  id !== undefined &&
-  clientUrls.length > 0 &&
-  !status.known &&
-  ['unreachable', 'timeout', 'not-asked'].includes(status.why.reason);
+const isUnreached = (member: MemberEvidence): boolean =>
+  member.id !== undefined &&
+  member.clientUrls.length > 0 &&
+  (isDown(member) || isInState(member, 'not-asked'));
 
 function describeOutOfReach(
   { clientUrls }: MemberEvidence,

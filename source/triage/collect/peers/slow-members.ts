@@ -2,6 +2,7 @@ import { probePort, readPeerCluster, readPeerTls } from '../../../etcd/client/pe
 import type { HostFiles } from '../../../host/host-files.js';
 import { noteGap } from '../../../host/probe-budget.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { isInState } from '../../evidence/cluster/member-state.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { findHostEtcd } from '../../evidence/host/own-member.js';
 
@@ -13,8 +14,9 @@ const timeoutMs = 1_000;
  */
 export async function noteSlowMembers(host: HostFiles, evidence: ClusterEvidence): Promise<void> {
   const mayLackQuorum = evidence.members.length > 1 && !hasQuorum(evidence);
-  const probes = evidence.members.map(async ({ endpoint, status, peerUrls: [peerUrl] }) => {
-    const isLate = endpoint !== undefined && !status.known && status.why.reason === 'timeout';
+  const probes = evidence.members.map(async (member) => {
+    const [endpoint, peerUrl] = [member.endpoint, member.peerUrls[0]];
+    const isLate = endpoint !== undefined && isInState(member, 'timeout');
     if (!isLate || (await probePort(endpoint, timeoutMs)) !== 'open') {
       return;
     }

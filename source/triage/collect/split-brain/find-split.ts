@@ -16,6 +16,7 @@ import type { HostFiles } from '../../../host/host-files.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { buildProbeFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { isInState } from '../../evidence/cluster/member-state.js';
 import {
   changeLocal,
   findHostEtcd,
@@ -110,8 +111,8 @@ async function searchFromData(evidence: ClusterEvidence, search: SplitSearch): P
   return findRivalsOfData(stored, { members: [...running, ...former], ofBackup }, ports);
 }
 
-const hasResponded = ({ status }: MemberEvidence): boolean =>
-  status.known || status.why.reason === 'not-permitted' || status.why.reason === 'other-cluster';
+const hasResponded = (member: MemberEvidence): boolean =>
+  isInState(member, 'responding', 'not-permitted', 'other-cluster');
 
 const isListedMember = ({ clusterId, itself, members }: MemberResponse, evidence: ClusterEvidence): boolean =>
   clusterId === evidence.clusterId &&
@@ -119,14 +120,13 @@ const isListedMember = ({ clusterId, itself, members }: MemberResponse, evidence
   evidence.members.some(({ id }) => id === itself.id);
 
 /** True for a member whose status this user cannot get. Its peer port still names its cluster. */
-const isUnreadable = ({ status }: MemberEvidence): boolean =>
-  !status.known && (status.why.reason === 'not-asked' || status.why.reason === 'not-permitted');
+const isUnreadable = (member: MemberEvidence): boolean => isInState(member, 'not-asked', 'not-permitted');
 
 /** Gives a listed member the URLs that lead to it, which may not be the listed URLs. */
 function addReachableUrls(member: MemberEvidence, evidence: ClusterEvidence): KnownMember {
   const configured = findLocalOf(evidence, member)?.etcd?.peerUrls ?? [];
-  const { endpoint, status, peerUrls } = member;
-  const wasAsked = endpoint !== undefined && (status.known || status.why.reason !== 'not-asked');
+  const { endpoint, peerUrls } = member;
+  const wasAsked = endpoint !== undefined && !isInState(member, 'not-asked');
   return {
     ...member,
     peerUrls: peerUrls.every(isLoopbackUrl) && configured.length > 0 ? configured : peerUrls,

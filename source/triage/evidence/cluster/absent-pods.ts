@@ -1,6 +1,7 @@
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { mayRun } from './margin.js';
-import { hasNeverRun, isDown, isRunning, isUnpublished, mayVoteUnpublished } from './responding-members.js';
+import { isDown, isRunning } from './member-state.js';
+import { hasNeverRun, isUnpublished, mayVoteUnpublished } from './responding-members.js';
 
 /** Lists the voters that are down or may never have started, and the learners that have never started. */
 export const listAbsentPods = (evidence: ClusterEvidence): readonly MemberEvidence[] =>

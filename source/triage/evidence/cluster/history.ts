@@ -10,7 +10,8 @@ import type {
   Sample,
   SizeSample,
 } from './evidence.js';
-import { findLeader, isInconclusive, isRunning, isUnstarted, memberLabel } from './responding-members.js';
+import { isOfOtherCluster, isRunning, isUnprobed, isUnstarted } from './member-state.js';
+import { findLeader, memberLabel } from './responding-members.js';
 
 /** At least ten minutes of samples, at up to one probe every two seconds. */
 const samplesMax = 300;
@@ -80,8 +81,8 @@ function findLeaderChange(
  * True when the missing response says nothing about the member's health, and no peer connection does
  * either. Such a member is neither lost nor, later, back.
  */
-function isInconclusiveMember({ status, contact }: MemberEvidence): boolean {
-  return !status.known && isInconclusive(status.why) && contact === undefined;
+function isInconclusiveMember(member: MemberEvidence): boolean {
+  return isUnprobed(member) && member.contact === undefined;
 }
 
 function findMemberChanges(earlier: readonly MemberEvidence[], probe: MembersProbe): readonly MemberChange[] {
@@ -112,7 +113,7 @@ function findMemberChanges(earlier: readonly MemberEvidence[], probe: MembersPro
     if (isUnstarted(earlierMember)) {
       return [buildMemberChange(member, 'started')];
     }
-    if (!member.status.known && member.status.why.reason === 'other-cluster') {
+    if (isOfOtherCluster(member)) {
       return [buildMemberChange(member, 'strayed')];
     }
     return [buildMemberChange(member, isRunning(member) ? 'back' : 'lost')];

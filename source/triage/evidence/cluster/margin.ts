@@ -1,14 +1,8 @@
 import { cacheLast } from '../../../base/cache-last.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { findMeasuredMembers, findMembersInContact } from './measured-members.js';
-import {
-  findCutOffVoters,
-  findVoters,
-  isOutOfReach,
-  isRunning,
-  mayBeHealthy,
-  quorumSize,
-} from './responding-members.js';
+import { isOutOfReach, isRunning, mayVoteUnseen } from './member-state.js';
+import { findCutOffVoters, findVoters, quorumSize } from './responding-members.js';
 
 export interface Margin {
   readonly voters: number;
@@ -25,9 +19,7 @@ export const measureMargin = cacheLast((evidence: ClusterEvidence): Margin => {
   const all = findVoters(evidence);
   const responding = all.filter(isRunning).length - findCutOffVoters(evidence).length;
   const needed = quorumSize(all.length);
-  const unprobed = all.filter(
-    ({ status, contact }) => !status.known && mayBeHealthy(status.why) && contact === undefined,
-  ).length;
+  const unprobed = all.filter(mayVoteUnseen).length;
   return { voters: all.length, responding, needed, spare: responding - needed, unprobed };
 });
 

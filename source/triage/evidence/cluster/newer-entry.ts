@@ -6,7 +6,8 @@ import { findDownMember } from '../host/down-member.js';
 import { isResponding } from '../peers/responses.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { findClusterVersion, findVersion } from './member-settings.js';
-import { findVoters, isDown, memberLabel } from './responding-members.js';
+import { isDown } from './member-state.js';
+import { findVoters, memberLabel } from './responding-members.js';
 
 export interface NewerEntryCrash {
   /** True if the log of this host's member shows the panic. Otherwise only the versions suggest it. */

@@ -6,11 +6,11 @@ import { findHostEtcd, findMemberOnHost } from '../host/own-member.js';
 import { findPeerRow, isUnconnected } from '../peers/responses.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { countUnseenVoters, measureMargin } from './margin.js';
+import { isInState, isRunning } from './member-state.js';
 import {
   findRespondingMembers,
   findVoters,
   isListedAsNew,
-  isRunning,
   isSilent,
   namesOf,
   quorumSize,
@@ -54,7 +54,7 @@ export const isReadUnconfirmed = ({
 export const isLoginImpossible = ({ quorumRead, members }: ClusterEvidence): boolean =>
   !quorumRead.known &&
   quorumRead.why.reason === 'no-leader' &&
-  members.some(({ status }) => !status.known && status.why.reason === 'not-permitted');
+  members.some((each) => isInState(each, 'not-permitted'));
 
 /** Returns the refusal if the cluster wants another login. The text has no full stop. */
 export function findLoginRefusal(evidence: ClusterEvidence): string | undefined {

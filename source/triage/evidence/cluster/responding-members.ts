@@ -5,8 +5,9 @@ import { formatList } from '../../../base/text/format-list.js';
 import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
-import { findFailure, findValue, type ProbeFailure } from '../../../host/probe-result.js';
+import { findFailure, findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence, MemberStatus } from './evidence.js';
+import { isInState, isOutOfReach, isRunning, isUnstarted, mayBeHealthy } from './member-state.js';
 
 /** A member that returned its status. */
 export interface RespondingMember {
@@ -22,16 +23,6 @@ export const findRespondingMembers = cacheLast((evidence: ClusterEvidence): read
     member.status.known ? [{ member, status: member.status.value }] : [],
   );
 });
-
-/** True when the member responds, or cannot be asked but is connected to a member that responds. */
-export const isRunning = ({ status, contact }: MemberEvidence): boolean =>
-  status.known || contact?.isConnected === true;
-
-export const isDown = ({ status }: Pick<MemberEvidence, 'status'>): boolean =>
-  !status.known && ['unreachable', 'timeout'].includes(status.why.reason);
-
-export const isOutOfReach = ({ status }: MemberEvidence): boolean =>
-  !status.known && status.why.reason === 'out-of-reach';
 
 /** The role of a member that runs. Undefined behind a proxy, where each status may come from another member. */
 export function findRole(
@@ -116,22 +107,6 @@ export function findRespondingLeader(evidence: ClusterEvidence): RespondingMembe
   );
 }
 
-/**
- * True when a missing response says nothing about the member's health: it refused this user, it was never
- * asked, or no way leads to it from here.
- */
-export function isInconclusive({ reason }: ProbeFailure): boolean {
-  return reason === 'not-permitted' || reason === 'not-asked' || reason === 'out-of-reach';
-}
-
-/**
- * Like `isInconclusive`, but also true when only a certificate prevents the request. Such a member runs and
- * votes.
- */
-export function mayBeHealthy(why: ProbeFailure): boolean {
-  return isInconclusive(why) || why.reason === 'tls';
-}
-
 type Advertised = Pick<MemberEvidence, 'id' | 'clientUrls' | 'peerUrls'>;
 
 /**
@@ -152,14 +127,6 @@ export function advertisesLoopback(member: Advertised, all: readonly Advertised[
 export const isListedAsNew = ({ name }: Pick<MemberEvidence, 'name'>): boolean => name === '';
 
 /**
- * True for a silent member that was added and has not finished a start. One rule reports it, and the others skip it.
- * Only `hasNeverRun` permits the advice to remove it.
- */
-export function isUnstarted({ status }: MemberEvidence): boolean {
-  return !status.known && status.why.reason === 'not-started';
-}
-
-/**
  * True for a silent member of the list without a client URL, which etcd publishes at the end of a member's first start.
  * A member from `--initial-cluster` has its name before that, and an added member has none.
  */
@@ -175,10 +142,7 @@ export function mayVoteUnpublished(evidence: ClusterEvidence, member: MemberEvid
     return false;
   }
   const voters = findVoters(evidence);
-  const others = voters.filter(
-    (each) =>
-      isRunning(each) || (!isUnpublished(each) && !each.status.known && mayBeHealthy(each.status.why)),
-  );
+  const others = voters.filter((each) => isRunning(each) || (!isUnpublished(each) && mayBeHealthy(each)));
   return isRunning(member) || (evidence.quorumRead.known && others.length < quorumSize(voters.length));
 }
 
@@ -233,9 +197,7 @@ export function describeRefusal(members: readonly MemberEvidence[]): string | un
     const host = hidden.some(({ isWithheld }) => isWithheld) ? "a member's host" : 'a host that can';
     return `${describeOutOfReach(hidden)}: run etcdscope on ${host}, or forward a port to each member and name them all with --endpoints`;
   }
-  const refused = members.find(
-    ({ status }) => !status.known && ['not-permitted', 'tls'].includes(status.why.reason),
-  );
+  const refused = members.find((member) => isInState(member, 'not-permitted', 'tls'));
   return refused && findFailure(refused.status)?.replace(/\.$/u, '');
 }
 

@@ -1,14 +1,13 @@
 import { findDownMember, isListComplete } from '../host/down-member.js';
 import { findMemberOnHost } from '../host/own-member.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
+import { isRunning, mayVoteUnseen } from './member-state.js';
 import { hasQuorum, isQuorumLost } from './quorum.js';
 import {
   findCutOffVoters,
   findLeader,
   findVoters,
-  isRunning,
   listStatuses,
-  mayBeHealthy,
   memberLabel,
   namesOf,
   quorumSize,
@@ -53,9 +52,6 @@ function countWithout(evidence: ClusterEvidence, member: MemberEvidence) {
   const lacking = member.isLearner ? 0 : quorumSize(voters.length) - (others.length - missing.length);
   return { member, missing, lacking };
 }
-
-const mayVoteUnseen = ({ status, contact }: MemberEvidence): boolean =>
-  !status.known && mayBeHealthy(status.why) && contact === undefined;
 
 export const withoutMemberList =
   'whether the quorum holds meanwhile is unknown, because the member list was not read';

@@ -7,7 +7,8 @@ import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { findValue } from '../../../host/probe-result.js';
 import { findHostEtcd, findLocal, findStatefulSet, listListenedUrls } from '../host/own-member.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
-import { isDown, namesOf } from './responding-members.js';
+import { isDown } from './member-state.js';
+import { namesOf } from './responding-members.js';
 
 export interface SilentEndpoints {
   /** `nothing responds at URL`. */

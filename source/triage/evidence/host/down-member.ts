@@ -6,10 +6,11 @@ import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { isAhead } from '../../../etcd/identity/choose-side.js';
 import type { ManifestProof } from '../../../host/last-run/last-run.js';
-import { findFailure, findValue, type ProbeFailure } from '../../../host/probe-result.js';
+import { findFailure, findValue } from '../../../host/probe-result.js';
 import { isDefragmenting } from '../cluster/defragmentation.js';
 import type { ClusterEvidence, LocalInstallation, MemberEvidence } from '../cluster/evidence.js';
-import { findVoters, mayBeHealthy, newestRevision } from '../cluster/responding-members.js';
+import { isInState, isLost } from '../cluster/member-state.js';
+import { findVoters, newestRevision } from '../cluster/responding-members.js';
 import { contradictsServing } from '../data-directories/local-data.js';
 import { hasNoWrites } from '../data-directories/own-data.js';
 import { findRivalOfData } from '../split-brain/sides.js';
@@ -47,8 +48,7 @@ export function findDownMember(evidence: ClusterEvidence): DownMember | undefine
   const isDown =
     member === undefined
       ? !isListening || data === 'other-cluster' || data === 'unlisted'
-      : !member.status.known &&
-        (!mayBeHealthy(member.status.why) || isUnprobedAndClosed(evidence, member.status.why));
+      : isLost(member) || isUnprobedAndClosed(evidence, member);
   if (!isDown) {
     return undefined;
   }
@@ -115,8 +115,10 @@ export function isAlone(evidence: ClusterEvidence, { member }: DownMember): bool
 }
 
 /** True for a member that was not probed, because its advertised URL is outdated, and whose own port is closed. */
-const isUnprobedAndClosed = (evidence: ClusterEvidence, { reason }: ProbeFailure): boolean =>
-  reason === 'not-asked' && evidence.host?.isSource === true && findLocal(evidence)?.isListening === false;
+const isUnprobedAndClosed = (evidence: ClusterEvidence, member: MemberEvidence): boolean =>
+  isInState(member, 'not-asked') &&
+  evidence.host?.isSource === true &&
+  findLocal(evidence)?.isListening === false;
 
 function classifyData(evidence: ClusterEvidence, member: MemberEvidence | undefined): DataState {
   const { membership, members, clusterId } = evidence;

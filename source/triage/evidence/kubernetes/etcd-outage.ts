@@ -1,7 +1,8 @@
 import { cacheLast } from '../../../base/cache-last.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
+import { isUnprobed } from '../cluster/member-state.js';
 import { isQuorumLost } from '../cluster/quorum.js';
-import { findRespondingMembers, isInconclusive, isSilent } from '../cluster/responding-members.js';
+import { findRespondingMembers, isSilent } from '../cluster/responding-members.js';
 import { hasAlarm } from '../cluster/storage.js';
 import { hasNewClientUrls } from '../configuration/unloaded-files.js';
 import { findClusterTime } from './cluster-time.js';
@@ -13,9 +14,7 @@ type EtcdOutage =
 export const findEtcdOutage = cacheLast((etcd: ClusterEvidence): EtcdOutage | undefined => {
   if (findRespondingMembers(etcd).length === 0) {
     // The connection comes from files that etcd has not loaded, so no member was asked at a URL that it serves.
-    const isUnasked =
-      hasNewClientUrls(etcd) &&
-      etcd.members.every(({ status }) => !status.known && isInconclusive(status.why));
+    const isUnasked = hasNewClientUrls(etcd) && etcd.members.every(isUnprobed);
     return isSilent(etcd) && !isUnasked ? { kind: 'silent' } : undefined;
   }
   if (etcd.sqlStore === undefined && isQuorumLost(etcd)) {

@@ -1,4 +1,5 @@
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
+import { isDown, isInState } from '../cluster/member-state.js';
 import { findLocalOf } from '../host/own-member.js';
 
 /**
@@ -6,13 +7,10 @@ import { findLocalOf } from '../host/own-member.js';
  * and then only its open port shows that it runs.
  */
 export function listUnresponsive(evidence: ClusterEvidence): readonly MemberEvidence[] {
-  return evidence.members.filter((member) => {
-    const reason = member.status.known ? undefined : member.status.why.reason;
-    return (
-      reason === 'timeout' ||
-      (reason === 'unreachable' && findLocalOf(evidence, member)?.isListening === true)
-    );
-  });
+  return evidence.members.filter(
+    (member) =>
+      isInState(member, 'timeout') || (isDown(member) && findLocalOf(evidence, member)?.isListening === true),
+  );
 }
 
 /** True when the member is unresponsive, or has failed a linearizable read. */

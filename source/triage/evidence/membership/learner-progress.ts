@@ -1,7 +1,8 @@
 import { formatNumber } from '../../../base/text/quantities.js';
 import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../cluster/evidence.js';
+import { isOutOfReach } from '../cluster/member-state.js';
 import { raftLag, raftLagWarning } from '../cluster/raft-lag.js';
-import { findRespondingLeader, findRole, isOutOfReach } from '../cluster/responding-members.js';
+import { findRespondingLeader, findRole } from '../cluster/responding-members.js';
 
 /**
  * etcd promotes a learner only when its index has reached this share of the leader's (etcd:

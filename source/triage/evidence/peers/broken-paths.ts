@@ -6,6 +6,7 @@ import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import { findMembersInContact } from '../cluster/measured-members.js';
+import { isOfOtherCluster } from '../cluster/member-state.js';
 import { isListedAsNew } from '../cluster/responding-members.js';
 import { isMissingHere } from '../host/missing-member.js';
 import { findLocal, findLocalOf, findMemberOnHost, findServingOnHost } from '../host/own-member.js';
@@ -153,9 +154,9 @@ function findFault(evidence: ClusterEvidence, member: MemberEvidence, row: PeerR
 }
 
 /** The rules about a second cluster and about this host's data know more than the peer port shows. */
-const isOtherClusterReported = (evidence: ClusterEvidence, { status }: MemberEvidence, id: bigint): boolean =>
+const isOtherClusterReported = (evidence: ClusterEvidence, member: MemberEvidence, id: bigint): boolean =>
   findServingOnHost(evidence) === undefined ||
-  (!status.known && status.why.reason === 'other-cluster') ||
+  isOfOtherCluster(member) ||
   [...evidence.otherClusters, ...(evidence.split?.rivals ?? [])].some(({ clusterId }) => clusterId === id);
 
 function findIncomingFault({ rejected }: PeerRow): PathFault | undefined {

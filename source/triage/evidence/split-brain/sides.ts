@@ -5,6 +5,7 @@ import { formatCount, formatNumber, hexId } from '../../../base/text/quantities.
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
+import { isOfOtherCluster } from '../cluster/member-state.js';
 import { findRespondingMembers, findVoters, quorumSize } from '../cluster/responding-members.js';
 import type { ClusterSide, Fork, KeySummary, Rival, SideWrites } from './evidence.js';
 
@@ -41,8 +42,8 @@ export function findSurvivingSide({ split }: ClusterEvidence): Rival | undefined
  */
 export function listSplitCandidates(evidence: ClusterEvidence): readonly MemberEvidence[] {
   const leaders = new Set(findRespondingMembers(evidence).flatMap(({ status }) => status.leader ?? []));
-  return evidence.members.filter(({ status }) =>
-    status.known ? leaders.size > 1 : status.why.reason === 'other-cluster',
+  return evidence.members.filter((member) =>
+    member.status.known ? leaders.size > 1 : isOfOtherCluster(member),
   );
 }
 

@@ -2,13 +2,13 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberStatus } from '../../evidence/cluster/evidence.js';
+import { isOutOfReach } from '../../evidence/cluster/member-state.js';
 import { raftLag, raftLagWarning } from '../../evidence/cluster/raft-lag.js';
 import {
   findRespondingLeader,
   findRespondingMembers,
   findRole,
   findVoters,
-  isOutOfReach,
   memberLabel,
   type RespondingMember,
 } from '../../evidence/cluster/responding-members.js';

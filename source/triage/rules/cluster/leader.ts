@@ -9,13 +9,12 @@ import {
   findMeasuredMembers,
   type PresentState,
 } from '../../evidence/cluster/measured-members.js';
+import { isInconclusive, isRunning } from '../../evidence/cluster/member-state.js';
 import { isQuorumLost } from '../../evidence/cluster/quorum.js';
 import {
   findLeader,
   findRespondingMembers,
   findVoters,
-  isInconclusive,
-  isRunning,
   labelOf,
   memberLabel,
   quorumSize,

@@ -3,12 +3,8 @@ import { formatCount } from '../../../base/text/quantities.js';
 import { findFailure } from '../../../host/probe-result.js';
 import { message } from '../../../messages/message.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import {
-  findCutOffVoters,
-  findVoters,
-  isInconclusive,
-  memberLabel,
-} from '../../evidence/cluster/responding-members.js';
+import { isInconclusive } from '../../evidence/cluster/member-state.js';
+import { findCutOffVoters, findVoters, memberLabel } from '../../evidence/cluster/responding-members.js';
 import { describeRepeatedError, findMemberOnHost } from '../../evidence/host/own-member.js';
 import { buildSubject, defineRule, reportOk, type Verdict } from '../rule.js';
 import { commandsOf } from '../steps/member-commands.js';

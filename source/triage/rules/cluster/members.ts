@@ -3,7 +3,6 @@ import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
-import type { ProbeFailure } from '../../../host/probe-result.js';
 import { message, setting, type Text } from '../../../messages/message.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
 import type {
@@ -13,12 +12,12 @@ import type {
   UnlistedMember,
 } from '../../evidence/cluster/evidence.js';
 import { measureMargin } from '../../evidence/cluster/margin.js';
+import { hasFailedProbe, isInState } from '../../evidence/cluster/member-state.js';
 import { hasQuorum, isQuorumLost } from '../../evidence/cluster/quorum.js';
 import {
   advertisesLoopback,
   describeDetour,
   findRespondingMembers,
-  isInconclusive,
   memberLabel,
   namesOf,
 } from '../../evidence/cluster/responding-members.js';
@@ -95,7 +94,7 @@ export const memberResponsesRule = defineRule({
 
 function judgeMemberResponses(evidence: ClusterEvidence): readonly ResponseVerdict[] {
   const { members, probedAtMs } = evidence;
-  if (members.every(isUnreached)) {
+  if (members.every(hasFailedProbe)) {
     const isExplained = members.length > 0 && members.every((member) => hasBadDates(member, probedAtMs));
     return isExplained ? [] : reportNoResponses(evidence);
   }
@@ -104,16 +103,14 @@ function judgeMemberResponses(evidence: ClusterEvidence): readonly ResponseVerdi
   const localDown = listLocalViews(evidence).flatMap((view) => findDownMember(view) ?? []);
   const silent = members.filter(
     (member) =>
-      !member.status.known &&
-      !isOfOtherCluster(member.status.why) &&
-      !localDown.some((each) => each.member === member),
+      !isInState(member, 'responding', 'other-cluster') && !localDown.some((each) => each.member === member),
   );
   // The findings about a lost quorum, several clusters and a failed start say what to do on this host.
   const isReported =
     isQuorumLost(evidence) ||
     evidence.isUndecided ||
     (down?.causes.length ?? 0) > 0 ||
-    (down?.member?.status.known === false && isOfOtherCluster(down.member.status.why));
+    isInState(down?.member, 'other-cluster');
   const margin = { hasQuorum: hasQuorum(evidence), isLast: measureMargin(evidence).spare === 0 };
   return silent.length + localDown.length > 0
     ? [
@@ -129,17 +126,10 @@ const describeResponses = (evidence: ClusterEvidence): string =>
     ? 'a member responds through the proxy'
     : `${formatCount(findRespondingMembers(evidence).length, 'member')} responding`;
 
-/** True for a member that responds for another cluster, which `judgeClusters` reports. */
-const isOfOtherCluster = ({ reason }: ProbeFailure): boolean => reason === 'other-cluster';
-
-function isUnreached({ status }: MemberEvidence): boolean {
-  return !status.known && !isInconclusive(status.why);
-}
-
 /** The title does not say that the cluster is down, because a broken network looks the same from here. */
 function reportNoResponses(evidence: ClusterEvidence): readonly ResponseVerdict[] {
   const { members } = evidence;
-  const isTls = members.every(({ status }) => !status.known && status.why.reason === 'tls');
+  const isTls = members.every((each) => isInState(each, 'tls'));
   if (isTls && members.length > 0) {
     const isExplained =
       findLocal(evidence)?.start?.causes.some(({ id }) => id === 'certificate-expired') === true &&

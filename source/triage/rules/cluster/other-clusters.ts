@@ -6,6 +6,7 @@ import { chooseSide } from '../../../etcd/identity/choose-side.js';
 import { onExamined, type TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence, OtherCluster } from '../../evidence/cluster/evidence.js';
 import { measureMargin } from '../../evidence/cluster/margin.js';
+import { isInState } from '../../evidence/cluster/member-state.js';
 import {
   findRespondingMembers,
   memberLabel,
@@ -131,9 +132,7 @@ function reportForeignEndpoints(evidence: ClusterEvidence, other: OtherCluster):
 function judgeUndecided(evidence: ClusterEvidence): Verdict<Code> {
   const others = evidence.otherClusters;
   const endpoint = findRespondingMembers(evidence)[0]?.member.endpoint ?? '';
-  const silent = evidence.members.filter(
-    ({ status }) => !status.known && status.why.reason !== 'other-cluster',
-  );
+  const silent = evidence.members.filter((member) => !isInState(member, 'responding', 'other-cluster'));
   const start = silent.length === 0 ? '' : `start ${namesOf(silent)}, which may decide it; or `;
   return {
     severity: 'critical',

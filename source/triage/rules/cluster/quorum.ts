@@ -7,6 +7,7 @@ import { joinTexts, markRestart, message, setting } from '../../../messages/mess
 import { onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { countUnseenVoters, type Margin, measureMargin } from '../../evidence/cluster/margin.js';
+import { isInState, isRunning, isUnstarted } from '../../evidence/cluster/member-state.js';
 import {
   cannotServe,
   describeTunnelView,
@@ -17,9 +18,7 @@ import {
 } from '../../evidence/cluster/quorum.js';
 import {
   findVoters,
-  isRunning,
   isSilent,
-  isUnstarted,
   memberLabel,
   namesOf,
   quorumSize,
@@ -118,10 +117,7 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin): Verdict<C
   // A member that runs as another cluster is left out: another rule reports it, and starting it again would
   // not help.
   const silent = findVoters(evidence).filter(
-    ({ status, contact }) =>
-      !status.known &&
-      !['other-cluster', 'not-permitted', 'out-of-reach'].includes(status.why.reason) &&
-      !contact?.isConnected,
+    (member) => !isRunning(member) && !isInState(member, 'other-cluster', 'not-permitted', 'out-of-reach'),
   );
   const refusing = isLoginImpossible(evidence) ? margin.unprobed : 0;
   const isLost = margin.spare + Math.max(refusing, countUnseenVoters(evidence)) < 0 && silent.length > 0;

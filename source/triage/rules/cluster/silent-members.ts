@@ -5,13 +5,22 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import { listStartCommands } from '../../../etcd/distributions/printed-steps.js';
 import { findValidityState } from '../../../host/credentials/validity.js';
-import { findFailure, findValue, type ProbeFailureReason } from '../../../host/probe-result.js';
+import { findFailure, findValue } from '../../../host/probe-result.js';
 import { joinTexts, message, setting, type Text } from '../../../messages/message.js';
 import { onExamined, onOtherHost, withoutCluster } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { mayRun, measureMargin } from '../../evidence/cluster/margin.js';
 import { findMembersInContact } from '../../evidence/cluster/measured-members.js';
 import { findDifference } from '../../evidence/cluster/member-settings.js';
+import {
+  isInState,
+  isOutOfReach,
+  isRunning,
+  isUnprobed,
+  isUnstarted,
+  type MemberState,
+  stateOf,
+} from '../../evidence/cluster/member-state.js';
 import {
   isLoginImpossible,
   isQuorumLost,
@@ -22,11 +31,7 @@ import {
   findVoters,
   formatAddresses,
   hasNeverRun,
-  isInconclusive,
-  isOutOfReach,
-  isRunning,
   isUnpublished,
-  isUnstarted,
   memberLabel,
   namesOf,
   quorumSize,
@@ -91,10 +96,8 @@ export function judgeSilentMembers(
   // The host of a member needs no tunnel. So on such a host it is a fault if another member runs but cannot be reached.
   const connected = silent.filter((each) => isOutOfReach(each) && isRunning(each));
   const blocked = findHostEtcd(evidence) === undefined ? [] : connected.filter((each) => !each.isWithheld);
-  const unprobed = silent.filter(
-    (member) => !member.status.known && isInconclusive(member.status.why) && !connected.includes(member),
-  );
-  const untrusted = silent.filter(({ status }) => !status.known && status.why.reason === 'tls');
+  const unprobed = silent.filter((member) => isUnprobed(member) && !connected.includes(member));
+  const untrusted = silent.filter((each) => isInState(each, 'tls'));
   const down = silent.filter(
     (member) => ![...unstarted, ...connected, ...unprobed, ...untrusted].includes(member),
   );
@@ -127,12 +130,9 @@ export function judgeSilentMembers(
     ...unstarted
       .filter(({ isLearner }) => isLearner || !isQuorumLost(evidence))
       .map((member) => judgeAdded(evidence, member)),
-    ...listGroups(unprobed, reasonOf).map((group) => judgeUnprobed(evidence, group)),
+    ...listGroups(unprobed, stateOf).map((group) => judgeUnprobed(evidence, group)),
   ];
 }
-
-const reasonOf = ({ status }: MemberEvidence): ProbeFailureReason | undefined =>
-  status.known ? undefined : status.why.reason;
 
 /** The reasons why these members gave no response. Reasons that differ only in the endpoint appear once. */
 export function describeFailures(members: readonly MemberEvidence[]): readonly string[] {
@@ -325,7 +325,7 @@ function judgeDownLearners(evidence: ClusterEvidence, down: Group<MemberEvidence
   };
 }
 
-const adviceByReason: Readonly<Partial<Record<ProbeFailureReason, string>>> = {
+const adviceByReason: Readonly<Partial<Record<MemberState, string>>> = {
   // Only the client knows whether it is logged in. If it is not, its message names the flag.
   'not-permitted':
     'run etcdscope as an etcd user that may read the status, such as a user with the role root',
@@ -346,7 +346,7 @@ function judgeUnprobed(evidence: ClusterEvidence, members: Group<MemberEvidence>
     };
   }
   // No flag helps before the quorum is back.
-  const reason = isLoginImpossible(evidence) ? undefined : reasonOf(members[0]);
+  const reason = isLoginImpossible(evidence) ? undefined : stateOf(members[0]);
   return reportUnknown(
     `${names}: status`,
     describeFailures(members),

@@ -5,8 +5,9 @@ import { formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { findFailure } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { isUnprobed } from '../../evidence/cluster/member-state.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
-import { isInconclusive, namesOf } from '../../evidence/cluster/responding-members.js';
+import { namesOf } from '../../evidence/cluster/responding-members.js';
 import type { ChangedFile, ChangedFiles, EditedSetting } from '../../evidence/configuration/changed-files.js';
 import {
   findChangedFiles,
@@ -67,10 +68,7 @@ function judgeChangedFiles(evidence: ClusterEvidence): readonly Verdict<Code>[] 
   }
   const [name, changed] = [nameOf({ etcd, member }), findChangedFiles(evidence)];
   // The findings about a failed start judge the files of a member that was asked, and does not serve.
-  const isUnasked =
-    member?.status.known === false &&
-    isInconclusive(member.status.why) &&
-    findDownMember(evidence) === undefined;
+  const isUnasked = member !== undefined && isUnprobed(member) && findDownMember(evidence) === undefined;
   const obstacles =
     findLocal(evidence)?.start === undefined || isUnasked ? listRestartObstacles(evidence) : [];
   const warnings = obstacles.map(

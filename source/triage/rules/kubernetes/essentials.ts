@@ -2,6 +2,7 @@ import { formatCount, minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { controlUnits } from '../../../etcd/distributions/steps/operations.js';
 import { hostCommand } from '../../../messages/typed-command.js';
+import { isInState } from '../../evidence/cluster/member-state.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import {
   type AddonProof,
@@ -124,10 +125,10 @@ function judgeMembers(evidence: KubernetesEvidence): Verdict<Code> | undefined {
     );
   const withoutNode = etcd.members
     .filter(
-      ({ name, isLearner, status }) =>
-        !isLearner &&
-        !hasNode(name) &&
-        ((!status.known && status.why.reason !== 'out-of-reach') || isEstablished(name)),
+      (member) =>
+        !member.isLearner &&
+        !hasNode(member.name) &&
+        (!isInState(member, 'responding', 'out-of-reach') || isEstablished(member.name)),
     )
     .filter((member) => member.clientUrls.length > 0 && !listJoining(etcd).includes(member))
     .map(({ name }) => `member ${name} has no Node`);

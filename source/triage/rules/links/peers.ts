@@ -1,5 +1,6 @@
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import { findVoters, isRunning } from '../../evidence/cluster/responding-members.js';
+import { isRunning } from '../../evidence/cluster/member-state.js';
+import { findVoters } from '../../evidence/cluster/responding-members.js';
 import { isListComplete } from '../../evidence/host/down-member.js';
 import { findHostEtcd, findMemberOnHost, hasSeveralLocal } from '../../evidence/host/own-member.js';
 import { listReachedMembers } from '../../evidence/peers/responses.js';

@@ -1,5 +1,6 @@
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import { isUnstarted, memberLabel } from '../../evidence/cluster/responding-members.js';
+import { isUnstarted } from '../../evidence/cluster/member-state.js';
+import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findOwnLog } from '../../evidence/host/own-member.js';
 import { findPeerRow } from '../../evidence/peers/responses.js';
 import { buildTitle } from '../../evidence/title.js';

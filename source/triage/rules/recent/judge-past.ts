@@ -7,11 +7,11 @@ import type { RecentTimeline } from '../../../keyspace/history/recent/recent-tim
 import { narrowBounds } from '../../../keyspace/history/timeline/time-bounds.js';
 import type { TimeBounds, Timeline } from '../../../keyspace/history/timeline/timeline.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { isRunning } from '../../evidence/cluster/member-state.js';
 import {
   findLeader,
   findVoters,
   isFromSnapshot,
-  isRunning,
   isSilent,
   labelOf,
   listStatuses,

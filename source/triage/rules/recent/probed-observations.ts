@@ -3,10 +3,10 @@
 import type { MemberMetrics } from '../../../etcd/metrics/member-metrics.js';
 import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { isDown, isOfOtherCluster, isRunning } from '../../evidence/cluster/member-state.js';
 import {
   findLeader,
   findVoters,
-  isRunning,
   listStatuses,
   quorumSize,
 } from '../../evidence/cluster/responding-members.js';
@@ -108,7 +108,7 @@ function observeTerm(evidence: ClusterEvidence): ObservedTerm | undefined {
   const knownMs = Math.max(Math.min(...listStarts(loyal)), quorumMs ?? Infinity) + joinMs;
   const [earliestMs] = listStarts(members.filter(({ id }) => id === leader.id));
   const latestMs = Math.max(earliestMs ?? 0, Math.min(seenMs, knownMs));
-  const isRunningLeader = members.some((member) => member.id === leader.id && !isDown(member));
+  const isRunningLeader = members.some((member) => member.id === leader.id && !isAbsent(member));
   const heldUntilMs = isRunningLeader ? probedAtMs : undefined;
   return { term: leader.term, leaderId: leader.id, elected: { earliestMs, latestMs }, heldUntilMs };
 }
@@ -131,15 +131,12 @@ export function countLeaderChanges({ members, probedAtMs }: ClusterEvidence): nu
   return Math.max(0, ...confirmed);
 }
 
-const isDown = (member: MemberEvidence): boolean =>
-  !isRunning(member) &&
-  !member.status.known &&
-  (member.contact !== undefined ||
-    ['unreachable', 'timeout', 'other-cluster'].includes(member.status.why.reason));
+const isAbsent = (member: MemberEvidence): boolean =>
+  !isRunning(member) && (member.contact !== undefined || isDown(member) || isOfOtherCluster(member));
 
 function extendSilences(before: ProbedObservations | undefined, { members, probedAtMs }: ClusterEvidence) {
   const { silences = [] } = before ?? {};
-  const down = members.filter(isDown).map(keyOf);
+  const down = members.filter(isAbsent).map(keyOf);
   const lasting = silences.filter(({ member, toMs }) => toMs === before?.probedAtMs && down.includes(member));
   return [
     ...silences.filter((silence) => !lasting.includes(silence)),

@@ -12,6 +12,7 @@ import { hostCommand, isRepairCommand, onExamined, onThisHost } from '../../../m
 import { type CauseId, knownCauses, lookUpCause } from '../../causes/catalogue.js';
 import type { KnownCause } from '../../causes/known-cause.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { isInState } from '../../evidence/cluster/member-state.js';
 import { describeNewerMembers, findNewerEntryCrash } from '../../evidence/cluster/newer-entry.js';
 import { hasQuorum, listRequiredUnstartedVoters } from '../../evidence/cluster/quorum.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
@@ -297,7 +298,7 @@ function judgeConfiguration(evidence: ClusterEvidence): readonly Verdict<CauseId
       : [];
   }
   // The findings about certificates report an expiry, and renew all that have expired together.
-  return member?.status.why.reason === 'tls' && !hasBadDates(member, evidence.probedAtMs)
+  return member !== undefined && isInState(member, 'tls') && !hasBadDates(member, evidence.probedAtMs)
     ? report(`${memberLabel(member)} does not serve`, causes.filter(isOfCertificate), restart)
     : [];
 }
@@ -525,9 +526,7 @@ const unitSettingCauses: readonly CauseId[] = ['open-files', 'out-of-memory', 'o
 
 /** Triage may not know the client URLs of the other members. `rejoin` asks their peer ports, and refuses without a leader. */
 function describeEmptyStart(evidence: ClusterEvidence, down: DownMember): Text {
-  const hasUnasked = evidence.members.some(
-    ({ status }) => !status.known && status.why.reason === 'not-asked',
-  );
+  const hasUnasked = evidence.members.some((each) => isInState(each, 'not-asked'));
   const start = describeStart(evidence, down);
   return hasUnasked && !isManagedCluster(evidence)
     ? message`${start}. If the data is lost and the others have a quorum, run ${onExamined('rejoin')} here`

@@ -8,14 +8,8 @@ import { type EtcdscopeCommand, onExamined, type TypedCommand } from '../../../m
 import { nameSnapshot } from '../../evidence/cluster/default-arguments.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { mayRun } from '../../evidence/cluster/margin.js';
-import {
-  describeRefusal,
-  findVoters,
-  isOutOfReach,
-  isRunning,
-  mayBeHealthy,
-  namesOf,
-} from '../../evidence/cluster/responding-members.js';
+import { isLost, isOutOfReach, isRunning } from '../../evidence/cluster/member-state.js';
+import { describeRefusal, findVoters, namesOf } from '../../evidence/cluster/responding-members.js';
 import type { Advice } from '../../result/finding.js';
 import { showLargestKeys, showUsage } from './view-commands.js';
 
@@ -35,9 +29,7 @@ export const freeSpaceCommands = (evidence: ClusterEvidence): readonly TypedComm
  */
 export function adviseMissingVoters(evidence: ClusterEvidence): readonly string[] {
   const missing = findVoters(evidence).filter(({ status }) => !status.known);
-  const down = missing.filter(
-    (member) => !(member.status.known || mayBeHealthy(member.status.why) || mayRun(evidence, member)),
-  );
+  const down = missing.filter((member) => isLost(member) && !mayRun(evidence, member));
   // A voter that serves only its own host is no obstacle.
   const hidden = missing.filter(
     (member) => !down.includes(member) && (isOutOfReach(member) || !isRunning(member)),

@@ -24,13 +24,12 @@ import {
 import { listAbsentPods } from '../../evidence/cluster/absent-pods.js';
 import { nameSnapshot } from '../../evidence/cluster/default-arguments.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { isDown, isUnstarted } from '../../evidence/cluster/member-state.js';
 import {
   findRespondingMembers,
   findVoters,
   hasNeverRun,
-  isDown,
   isUnpublished,
-  isUnstarted,
   memberLabel,
 } from '../../evidence/cluster/responding-members.js';
 import { findStatefulSet } from '../../evidence/host/own-member.js';

@@ -3,10 +3,10 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { message } from '../../../messages/message.js';
 import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { isRunning } from '../../evidence/cluster/member-state.js';
 import {
   findRespondingMembers,
   findVoters,
-  isRunning,
   memberLabel,
   quorumSize,
 } from '../../evidence/cluster/responding-members.js';

@@ -6,14 +6,13 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import { severitySign } from '../../../../base/text/severity-sign.js';
 import { findFailure } from '../../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../triage/evidence/cluster/evidence.js';
+import { isLost, isRunning } from '../../../../triage/evidence/cluster/member-state.js';
 import {
   describeResponding,
   findLeader,
   findRespondingMembers,
   findVoters,
-  isRunning,
   listStatuses,
-  mayBeHealthy,
   memberLabel,
   newestRevision,
   quorumSize,
@@ -76,7 +75,7 @@ function describeStored({ members }: ShownFile): string {
 function summarizeMembers(evidence: ClusterEvidence, { findings }: OverviewState): Required<Statement> {
   const { members, membership, knownFrom } = evidence;
   const statuses = findRespondingMembers(evidence).map(({ status }) => status);
-  const isSilent = members.some(({ status }) => !status.known && !mayBeHealthy(status.why));
+  const isSilent = members.some(isLost);
   if (statuses.length === 0 && !isSilent) {
     return { severity: 'unknown', text: 'unknown: none could be asked' };
   }
