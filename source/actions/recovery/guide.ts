@@ -7,18 +7,14 @@ import { distributionOf } from '../../etcd/distributions/registry.js';
 import { chooseMember } from '../../etcd/identity/choose-side.js';
 import { findFailure, findValue } from '../../host/probe-result.js';
 import { editProse, message, setting, type Text } from '../../messages/message.js';
-import { listRecoverySave } from '../../messages/recovery-snapshot.js';
 import { placeSettings } from '../../messages/render.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import {
-  adviseUpgradeOfCrashed,
   commandsOf,
   describeCorrection,
-  describeKeepingOwnData,
   describeWrongClusterRisk,
   explainAbsentMounts,
 } from '../../triage/advise.js';
-import { isDefragmenting } from '../../triage/evidence/cluster/defragmentation.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { mayRun, measureMargin } from '../../triage/evidence/cluster/margin.js';
 import {
@@ -27,8 +23,7 @@ import {
   isUnstarted,
   mayBeHealthy,
 } from '../../triage/evidence/cluster/member-state.js';
-import { findNewerEntryCrash, type NewerEntryCrash } from '../../triage/evidence/cluster/newer-entry.js';
-import { describeTunnelView, isLoginImpossible, isQuorumLost } from '../../triage/evidence/cluster/quorum.js';
+import { describeTunnelView, isLoginImpossible } from '../../triage/evidence/cluster/quorum.js';
 import {
   findCutOffVoters,
   findRespondingMembers,
@@ -40,9 +35,8 @@ import {
   type RespondingMember,
 } from '../../triage/evidence/cluster/responding-members.js';
 import { findSilentEndpoints } from '../../triage/evidence/cluster/silent-endpoints.js';
-import { hasNoWrites } from '../../triage/evidence/data-directories/own-data.js';
 import { formatFacts } from '../../triage/evidence/facts.js';
-import { findDownMember, isDamaged, isListComplete } from '../../triage/evidence/host/down-member.js';
+import { findDownMember, isDamaged } from '../../triage/evidence/host/down-member.js';
 import { isLocalDown } from '../../triage/evidence/host/local-down.js';
 import { isMissingHere } from '../../triage/evidence/host/missing-member.js';
 import {
@@ -58,23 +52,16 @@ import {
   belongsHere,
   findSharedView,
   focusOnFailure,
-  nameHostOf,
   nameLocal,
   nameOwn,
 } from '../../triage/evidence/host/shared-host.js';
-import { listBrokenVoterPaths } from '../../triage/evidence/peers/broken-paths.js';
+import { findWayBack } from '../../triage/evidence/host/way-back.js';
 import { isResponding } from '../../triage/evidence/peers/responses.js';
-import {
-  describeRunning,
-  describeSide,
-  findRivalOfData,
-  findSplitBrain,
-} from '../../triage/evidence/split-brain/sides.js';
-import { hasCorrection, isMisdirected, isPending } from '../../triage/evidence/start/cause.js';
-import { describeDataElsewhere } from '../../triage/evidence/start/start-doubt.js';
+import { findRivalOfData, findSplitBrain } from '../../triage/evidence/split-brain/sides.js';
+import { hasCorrection, isMisdirected } from '../../triage/evidence/start/cause.js';
 import { joinSteps } from '../../triage/result/finding.js';
 import type { RepairAdvice } from '../../triage/result/repair-advice.js';
-import { findMountFault, judgePeerPaths, type Verdict } from '../../triage/single-rules.js';
+import { findMountFault } from '../../triage/single-rules.js';
 import { describeDataDoubt, describeDifferentData, type KeyCounts } from './different-data.js';
 import { hasForeignMember, protectForeignMember } from './foreign-member.js';
 import { describeLeftCluster, describeManagedRejoin } from './left-cluster.js';
@@ -94,6 +81,7 @@ import {
   listLostQuorumProcedures,
   listProceduresAfterRescue,
 } from './procedures.js';
+import { explainPossibleQuorum } from './quorum-doubts.js';
 import { describeReplacedCluster } from './replaced-cluster.js';
 import { describeKnownData } from './restore-source.js';
 import { describeForeignSilence, describeTunnelDoubt } from './silent-endpoints.js';
@@ -208,7 +196,7 @@ function describeQuorum(evidence: ClusterEvidence): RecoveryGuide {
       ...describeWorkingCluster(evidence, counts, managed ? [managed] : rejoin),
     };
   }
-  const doubt = explainPossibleQuorum(evidence, best, counts);
+  const doubt = explainPossibleQuorum(evidence, counts);
   if (doubt !== undefined) {
     const first = [...describeOwnCauses(evidence), ...doubt.first];
     return { ...common, quorum: 'unknown', ...doubt, first, ways: rejoin };
@@ -319,162 +307,13 @@ function findClusterWithoutHost(evidence: ClusterEvidence): readonly string[] | 
 
 /** Returns the members of a quorum that can give this host's damaged member their data. */
 function findClusterForDamaged(evidence: ClusterEvidence): readonly string[] | undefined {
-  return evidence.quorumRead.known && isDamaged(findDownMember(evidence)) && !isManagedCluster(evidence)
+  const down = findDownMember(evidence);
+  return down !== undefined &&
+    isDamaged(down) &&
+    findWayBack(evidence, down) === 'join' &&
+    !isManagedCluster(evidence)
     ? findRespondingMembers(evidence).map(({ member }) => member.name)
     : undefined;
-}
-
-type QuorumDoubt = Pick<RecoveryGuide, 'title' | 'first' | 'restore'>;
-
-const wait = 'Do not recover anything yet.';
-
-/**
- * Returns the reason why a quorum may exist, although no linearizable read has succeeded. The guide then offers no new
- * cluster.
- */
-function explainPossibleQuorum(
-  evidence: ClusterEvidence,
-  best: RespondingMember | undefined,
-  counts: string,
-): QuorumDoubt | undefined {
-  if (evidence.isUndecided || evidence.otherClusters.length > 0) {
-    return {
-      title: 'some members run another cluster than the others',
-      first: [
-        `${wait} After a rescue, the others join the new cluster. Otherwise compare their keys, and stop only the cluster that lacks your data.`,
-      ],
-    };
-  }
-  const rival = findRivalOfData(evidence);
-  if (rival !== undefined) {
-    return {
-      title: `${describeRunning(rival)} in another cluster`,
-      first: [
-        message`Do not start ${nameOwn(evidence, 'this host’s member')} while that cluster runs. To see its data, run ${onOtherHost('triage')} on a host of ${describeSide(rival)}.`,
-        ...(hasNoWrites(evidence)
-          ? []
-          : [
-              `To keep the data of ${nameOwn(evidence, 'this host')} instead, ${describeKeepingOwnData(evidence)}.`,
-            ]),
-      ],
-    };
-  }
-  if (findHostEtcd(evidence) !== undefined && findLocal(evidence)?.hungDisk !== undefined) {
-    return {
-      title: `the disk of ${nameOwn(evidence, 'this host’s member')} does not respond`,
-      first: [
-        `${wait} Its data is probably intact. If the disk is lost permanently, run this on another host, or after you have replaced the disk.`,
-      ],
-    };
-  }
-  if (isDefragmenting(evidence)) {
-    return {
-      title: `${nameOwn(evidence, 'this host’s member')} is being defragmented`,
-      first: [`${wait} Do not restart the member, and run this again once the defragmentation has finished.`],
-    };
-  }
-  if (findDownMember(evidence)?.causes.some(isPending) === true) {
-    return {
-      title: 'the kubelet is about to start this host’s member',
-      first: [`${wait} Run this again once it runs.`],
-    };
-  }
-  const crash = findNewerEntryCrash(evidence);
-  if (crash !== undefined) {
-    return describeCrash(evidence, crash);
-  }
-  // A learner starts no election, so it names its last leader forever.
-  const led = findRespondingMembers(evidence).find(
-    ({ member, status }) => status.leader !== undefined && !member.isLearner,
-  );
-  if (led !== undefined) {
-    return {
-      title: `${memberLabel(led.member)} has a leader, but no read was served (${counts})`,
-      first: [
-        message`${wait} Run this again in a few seconds. If that stays so, the cluster works: run ${onOtherHost('triage')} on another host.`,
-      ],
-    };
-  }
-  const [path] = listBrokenVoterPaths(evidence).length === 0 ? [] : judgePeerPaths(evidence);
-  if (path !== undefined) {
-    return describeBrokenPath(evidence, path);
-  }
-  const unprobed = findVoters(evidence).filter(mayBeHealthy);
-  const { spare } = measureMargin(evidence);
-  if (unprobed.length > 0 && spare + unprobed.length >= 0) {
-    return {
-      title: `${namesOf(unprobed)} could not be probed, and may have a quorum`,
-      first: [
-        message`${wait} Run ${onExamined('triage')} to see why. On their hosts, ${onOtherHost('triage')} shows their health.`,
-      ],
-    };
-  }
-  if (best !== undefined && !isQuorumLost(evidence)) {
-    return {
-      title: `enough members respond (${counts}), but they do not agree on a leader`,
-      first: [
-        message`${wait} Read the log on ${nameHostOf(evidence, evidence.members, 'their hosts')}: ${commandsOf(evidence, evidence.members).log}`,
-        'Check that the members reach each other on the peer port, usually 2380.',
-      ],
-    };
-  }
-  const areMembersKnown = isListComplete(evidence) || evidence.members.some(({ status }) => status.known);
-  return areMembersKnown ? undefined : describeUnknownMembers(evidence);
-}
-
-function describeBrokenPath(evidence: ClusterEvidence, path: Verdict): QuorumDoubt {
-  // Names and routes can disappear together with the hosts, and an operator may have fenced them off.
-  const mayBeLost = listBrokenVoterPaths(evidence).every(({ fault }) =>
-    ['name', 'shared-address', 'route', 'firewall'].includes(fault.step),
-  );
-  return {
-    title: path.title,
-    first: [
-      `${wait} The other members may run, and have all data: ${formatFacts(path.evidence)}.`,
-      message`${editProse(joinSteps(path.next), 0, capitalize)}.`,
-      ...(path.commands?.length ? [message`For the commands, run ${onExamined('triage')}`] : []),
-      ...(mayBeLost ? [describeLastResort(evidence)] : []),
-    ],
-    restore: mayBeLost ? describeDistributionRestore(evidence) : undefined,
-  };
-}
-
-const describeCrash = (evidence: ClusterEvidence, crash: NewerEntryCrash): QuorumDoubt => ({
-  title: `members ${crash.isSeen ? 'crash' : 'may have crashed'} on a WAL entry of a newer etcd`,
-  first: [
-    message`${wait} ${editProse(adviseUpgradeOfCrashed(crash), 0, capitalize)}.`,
-    describeLastResort(evidence),
-  ],
-  restore: describeDistributionRestore(evidence),
-});
-
-function describeLastResort(evidence: ClusterEvidence): Text {
-  const condition = 'Only if you have seen that the other hosts are lost permanently';
-  if (isManagedCluster(evidence)) {
-    return message`${condition}: save this member’s data with ${onExamined(...listRecoverySave('FILE'))}, and restore it with the steps below`;
-  }
-  return findMemberOnHost(evidence) === undefined
-    ? message`${condition}: on the host of a member that is left, ${onOtherHost('rescue', '--dry-run')}`
-    : message`${condition}: ${onExamined('rescue', '--dry-run')}`;
-}
-
-function describeUnknownMembers(evidence: ClusterEvidence): QuorumDoubt {
-  const unreadable = findFailure(findLocal(evidence)?.stored);
-  const backup = isManagedCluster(evidence)
-    ? 'restore the cluster with the steps below'
-    : isDamaged(findDownMember(evidence))
-      ? message`save what is left of the damaged files here: ${onExamined('rescue')}`
-      : message`continue from a backup on one host: ${onOtherHost('rescue', 'BACKUP')}`;
-  return {
-    title: 'no member responds, and this host has no data that names the members',
-    restore: describeDistributionRestore(evidence),
-    first: [
-      ...(unreadable === undefined ? [] : [`On this host, ${unreadable}`]),
-      ...describeDataElsewhere(evidence, findDownMember(evidence)).map((text) => `${capitalize(text)}.`),
-      message`Other members may have a quorum. Run ${onOtherHost('triage')} as root on each other host of the cluster, or name them with --endpoints.`,
-      message`Only if no host has data, ${backup}`,
-    ],
-  };
 }
 
 /**

@@ -76,7 +76,7 @@ export function withHiddenVoter(evidence: ClusterEvidence): ClusterEvidence {
 /** Another cluster responds at the URL of a member. */
 export const withOtherCluster = (evidence: ClusterEvidence): ClusterEvidence => ({
   ...evidence,
-  otherClusters: [{ clusterId: 5n } as ClusterEvidence['otherClusters'][number]],
+  otherClusters: [{ clusterId: 5n, memberNames: ['other'], responses: [] }],
 });
 
 export const causeOf = (id: CauseId, change: Partial<StartCause> = {}): StartCause => ({

@@ -25,6 +25,7 @@ import {
   findServingOnHost,
 } from '../../../triage/evidence/host/own-member.js';
 import { nameOwn } from '../../../triage/evidence/host/shared-host.js';
+import { findWayBack } from '../../../triage/evidence/host/way-back.js';
 import { findPeerTable, listReachedMembers } from '../../../triage/evidence/peers/responses.js';
 import type { ClusterSide } from '../../../triage/evidence/split-brain/evidence.js';
 import {
@@ -77,7 +78,7 @@ export const findMemberRemedy: FindRemedy = (finding, context) => {
   if (down?.causes.some(({ details }) => details?.kind === 'other-peer-urls')) {
     return undefined;
   }
-  const needsData = hasQuorum(evidence) && !evidence.isUndecided && needsClusterData(down);
+  const needsData = down !== undefined && findWayBack(evidence, down) === 'join' && !evidence.isUndecided;
   return offerSideChoices(evidence, etcd) ?? (needsData ? planJoin(context, etcd) : undefined);
 };
 

@@ -21,19 +21,18 @@ import {
 } from '../../../triage/advise.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { isRunning } from '../../../triage/evidence/cluster/member-state.js';
-import { findNewerEntryCrash } from '../../../triage/evidence/cluster/newer-entry.js';
 import {
   findLoginRefusal,
   hasQuorum,
   isQuorumLost,
   listRequiredUnstartedVoters,
 } from '../../../triage/evidence/cluster/quorum.js';
+import { listQuorumDoubts } from '../../../triage/evidence/cluster/quorum-doubts.js';
 import { memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
 import { describeLocalData, findNewestLocal } from '../../../triage/evidence/data-directories/local-data.js';
 import {
   type DownMember,
   findDownMember,
-  hasCompetingCluster,
   isAlone,
   isDamaged,
   isListComplete,
@@ -94,13 +93,13 @@ export const findNewClusterRemedy: FindRemedy = (finding, context) => {
   if (choices.isNewCluster || choices.backup !== undefined) {
     return fault ?? refuseSecondCluster(context) ?? planNewCluster(context, etcd);
   }
-  const isHidden =
-    listBrokenVoterPaths(evidence).length > 0 ||
-    listBrokenPaths(evidence).some(isLoopbackSetting) ||
-    findNewerEntryCrash(evidence) !== undefined ||
-    hasCompetingCluster(evidence);
-  return finding === undefined || fault !== undefined || isHidden ? undefined : offerDataChoices(evidence);
+  return finding === undefined || fault !== undefined ? undefined : offerDataChoices(evidence);
 };
+
+/** Members that were not asked do not count: the first choice is to start them, and `rescue` asks their peer ports. */
+const mayQuorumExist = (evidence: ClusterEvidence): boolean =>
+  listQuorumDoubts(evidence).some(({ kind }) => kind !== 'unknown-members' && kind !== 'unprobed') ||
+  listBrokenPaths(evidence).some(isLoopbackSetting);
 
 const listOthers = (evidence: ClusterEvidence): readonly MemberEvidence[] =>
   evidence.members.filter((each) => each !== findMemberOnHost(evidence) && each.peerUrls.length > 0);
@@ -123,20 +122,23 @@ function offerDataChoices(evidence: ClusterEvidence): Refusal | undefined {
   ) {
     return undefined;
   }
-  const walMove = listWalMoveCommands(down);
-  if (walMove.length > 0) {
-    return refuse(
-      'this host’s member does not find its WAL',
-      'Here: stop etcd, move the WAL, and start the member',
-      [...walMove, onExamined('repair')],
-    );
-  }
   const refusal = findLoginRefusal(evidence);
   if (refusal !== undefined) {
     return refuse(
       `the state of the cluster is unknown, because ${refusal}`,
       'Here: log in as a user with the role root',
       [onThisHost('repair', '--user=root')],
+    );
+  }
+  if (mayQuorumExist(evidence)) {
+    return undefined;
+  }
+  const walMove = listWalMoveCommands(down);
+  if (walMove.length > 0) {
+    return refuse(
+      'this host’s member does not find its WAL',
+      'Here: stop etcd, move the WAL, and start the member',
+      [...walMove, onExamined('repair')],
     );
   }
   const survivor = findSurvivor(evidence);

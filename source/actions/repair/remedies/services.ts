@@ -25,10 +25,10 @@ import {
   findMemberOnHost,
   findViewByKey,
 } from '../../../triage/evidence/host/own-member.js';
+import { findWayBack, isStartSafe, type WayBack } from '../../../triage/evidence/host/way-back.js';
 import { listBrokenVoterPaths } from '../../../triage/evidence/peers/broken-paths.js';
 import { listPeerLists } from '../../../triage/evidence/peers/responses.js';
 import { isFrozenOrBlocked, type StartCause } from '../../../triage/evidence/start/cause.js';
-import { canJoinByStart } from '../../../triage/evidence/start/start-doubt.js';
 import type { Finding } from '../../../triage/result/finding.js';
 import { explainOtherHistory } from '../../plans/effects/host/other-history.js';
 import { hasChoice } from '../choices.js';
@@ -116,14 +116,14 @@ const isFixedByStart = ({ link, cause, rule }: Finding, causes: readonly StartCa
 
 const isPaused = ({ container }: HostEtcd): boolean => container?.state === 'paused';
 
+const waysOfStart: readonly WayBack[] = ['start', 'resume', 'wait'];
+
 /** A start must neither fail again, nor create or revive a second cluster. */
-export function canStart(
-  evidence: ClusterEvidence,
-  { data, etcd, causes, member, isRunning }: DownMember,
-): boolean {
+export function canStart(evidence: ClusterEvidence, down: DownMember): boolean {
+  const { etcd, causes, member, isRunning } = down;
   return (
-    data === 'intact' &&
-    etcd.forceNewClusterIn === undefined &&
+    waysOfStart.includes(findWayBack(evidence, down)) &&
+    isStartSafe(down) &&
     causes.every((cause) => isCorrectable(cause, etcd) || isTransient(cause)) &&
     // A member that runs may be starting, defragmenting or waiting for a quorum.
     (!isRunning || isPaused(etcd) || causes.some(isFrozenOrBlocked)) &&
@@ -138,8 +138,7 @@ export function canStartAdded(evidence: ClusterEvidence): boolean {
   const down = findDownMember(evidence);
   return (
     down !== undefined &&
-    canJoinByStart(down) &&
-    !hasQuorum(evidence) &&
+    findWayBack(evidence, down) === 'first-start' &&
     down.causes.every(
       (cause) => cause.id === 'empty-directory' || isCorrectable(cause, down.etcd) || isTransient(cause),
     ) &&

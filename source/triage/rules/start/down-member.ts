@@ -14,9 +14,9 @@ import { isFarBelow } from '../../../etcd/identity/choose-side.js';
 import { findFailure, findValue } from '../../../host/probe-result.js';
 import { markRestart, message, type Text } from '../../../messages/message.js';
 import { onExamined, onThisHost } from '../../../messages/typed-command.js';
-import { isDefragmenting, waitForDefragmentation } from '../../evidence/cluster/defragmentation.js';
+import { waitForDefragmentation } from '../../evidence/cluster/defragmentation.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findNewerEntryCrash } from '../../evidence/cluster/newer-entry.js';
+import { listQuorumDoubts, type QuorumDoubt } from '../../evidence/cluster/quorum-doubts.js';
 import {
   findRespondingMembers,
   findVoters,
@@ -49,7 +49,6 @@ import {
 import { nameLocal, nameLocals, nameOwn } from '../../evidence/host/shared-host.js';
 import { listBrokenVoterPaths } from '../../evidence/peers/broken-paths.js';
 import { isResponding } from '../../evidence/peers/responses.js';
-import { isPending } from '../../evidence/start/cause.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
 import { lacksOnlyAddition } from '../../evidence/start/member-list.js';
 import { hasTriedToStart } from '../../evidence/start/member-past.js';
@@ -332,23 +331,17 @@ export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: Text)
       'another cluster responds in place of a member: do not start any member before you know which cluster continues. The recover command shows both clusters',
     );
   }
-  if (listBrokenVoterPaths(evidence).length > 0) {
-    return { next: repairPathFirst };
-  }
-  if (isDefragmenting(evidence)) {
-    return { next: joinSteps(waitForDefragmentation, forOthers) };
-  }
-  const crash = findNewerEntryCrash(evidence);
-  if (crash !== undefined) {
-    return { next: adviseUpgradeOfCrashed(crash) };
+  const [next] = listQuorumDoubts(evidence).flatMap((doubt) => {
+    const step = adviseOnDoubt(doubt, evidence, forOthers);
+    return step === undefined ? [] : [step];
+  });
+  if (next !== undefined) {
+    return { next };
   }
   if (hasSeveralLocal(evidence)) {
     return suggestLocalStarts(evidence, forOthers);
   }
   const found = findDownMember(evidence);
-  if (found?.causes.some(isPending) === true) {
-    return { next: `wait until the kubelet has started ${nameOf(found)}, then run triage again` };
-  }
   if (found !== undefined && awaitsFirstStart(found)) {
     return { next: `follow the steps for ${nameOf(found)}, then run triage again` };
   }
@@ -372,6 +365,24 @@ export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: Text)
       onExamined('recover'),
     ],
   };
+}
+
+/** Undefined if another finding has the steps, or if a start of the members may still help. */
+function adviseOnDoubt(doubt: QuorumDoubt, evidence: ClusterEvidence, forOthers: Text): Text | undefined {
+  switch (doubt.kind) {
+    case 'defragmenting':
+      return joinSteps(waitForDefragmentation, forOthers);
+    case 'start-pending':
+      return hasSeveralLocal(evidence)
+        ? undefined
+        : `wait until the kubelet has started ${nameOf(doubt.down)}, then run triage again`;
+    case 'newer-entry':
+      return adviseUpgradeOfCrashed(doubt.crash);
+    case 'broken-path':
+      return repairPathFirst;
+    default:
+      return undefined;
+  }
 }
 
 /** Reports that no source on this host is sure to name all members, so that the others may run unseen. */

@@ -20,7 +20,6 @@ import { chainFacts, type Facts, listFacts } from '../../evidence/facts.js';
 import {
   type DownMember,
   findDownMember,
-  hasCompetingCluster,
   isAlone,
   isDamaged,
   isListComplete,
@@ -35,6 +34,7 @@ import {
   isManagedCluster,
 } from '../../evidence/host/own-member.js';
 import { nameOwn } from '../../evidence/host/shared-host.js';
+import { findWayBack } from '../../evidence/host/way-back.js';
 import { listBrokenPaths, listBrokenVoterPaths } from '../../evidence/peers/broken-paths.js';
 import {
   hasCauseTrait,
@@ -44,7 +44,6 @@ import {
   isOfCertificate,
   isOutOfConnections,
   isPending,
-  mayBeOtherMember,
   needsNoRestart,
   needsReplacementData,
   type StartCause,
@@ -52,7 +51,7 @@ import {
 } from '../../evidence/start/cause.js';
 import { describeLog } from '../../evidence/start/last-lines.js';
 import { checkAgainstCluster } from '../../evidence/start/select-causes.js';
-import { canJoinByStart, listStartDoubts } from '../../evidence/start/start-doubt.js';
+import { listStartDoubts } from '../../evidence/start/start-doubt.js';
 import { buildTitle } from '../../evidence/title.js';
 import { type Advice, wholeCluster } from '../../result/finding.js';
 import { type LinkId, rankLink } from '../../result/links.js';
@@ -396,36 +395,53 @@ function describeConsequence(
 }
 
 /** The step that brings the member back once its configuration and its host are right, or a note that none is needed. */
-function suggestRemedy(
-  evidence: ClusterEvidence,
-  down: DownMember,
-): (Partial<Advice> & { readonly note?: Text }) | undefined {
-  if (down.causes.some(mayBeOtherMember)) {
-    return triageAgain;
+function suggestRemedy(evidence: ClusterEvidence, down: DownMember): Sequel | undefined {
+  switch (findWayBack(evidence, down)) {
+    case 'identify':
+      return triageAgain;
+    case 'choose-cluster':
+      return suggestWithoutQuorum(evidence, '');
+    case 'wait':
+      return { note: 'leave the manifest and the data as they are' };
+    case 'resume':
+      return { note: 'the member needs no restart' };
+    case 'first-start':
+      return hasOwnStart(down) ? suggestAfterCorrection(evidence, down) : suggestFirstStart(down);
+    case 'choose-data':
+      return suggestNewData(evidence, down);
+    case 'join':
+      // The correction of a wrong member list offers the join itself.
+      return (down.causes.some(needsReplacementData) ? suggestNewData : suggestAfterCorrection)(
+        evidence,
+        down,
+      );
+    case 'recover':
+      return suggestBootstrap(evidence, down) ?? suggestRescue(evidence, down);
+    case 'start':
+      return (
+        adviseWhileRunning(evidence, down) ??
+        suggestBootstrap(evidence, down) ??
+        suggestAfterCorrection(evidence, down)
+      );
   }
-  if (hasCompetingCluster(evidence) && !hasQuorum(evidence)) {
-    return suggestWithoutQuorum(evidence, '');
-  }
-  if (down.causes.some(isPending)) {
-    return { note: 'leave the manifest and the data as they are' };
-  }
-  if (down.causes.every(isFrozenOrBlocked)) {
-    return { note: 'the member needs no restart' };
-  }
+}
+
+type Sequel = Partial<Advice> & { readonly note?: Text };
+
+const hasOwnStart = ({ causes, etcd }: DownMember): boolean =>
+  causes.some((cause) => includesStart(cause, etcd));
+
+function adviseWhileRunning(evidence: ClusterEvidence, down: DownMember): Sequel | undefined {
   if (down.isRunning && down.causes.every(needsNoRestart)) {
     return { note: `do not restart ${nameOf(down)}, because its start would begin again` };
   }
   const mayRestart = down.isRunning && listSafeStartCommands({ ...down, causes: [] }).length > 0;
-  if (mayRestart && down.causes.every(({ concerns }) => concerns === 'unknown')) {
-    return { note: appendRestart('unless it is making progress, restart it', evidence) };
-  }
-  const firstStart = suggestFirstStart(evidence, down);
-  if (firstStart !== undefined) {
-    return firstStart;
-  }
-  if (down.causes.some(needsReplacementData) || (down.data === 'ahead' && !down.causes.some(isMisdirected))) {
-    return suggestNewData(evidence, down);
-  }
+  return mayRestart && down.causes.every(({ concerns }) => concerns === 'unknown')
+    ? { note: appendRestart('unless it is making progress, restart it', evidence) }
+    : undefined;
+}
+
+function suggestAfterCorrection(evidence: ClusterEvidence, down: DownMember): Advice | undefined {
   if (waitsForKubelet(down) && findMemberToStop(evidence) === undefined) {
     return { next: `restart the kubelet, which starts ${nameOf(down)}` };
   }
@@ -439,9 +455,6 @@ function suggestRemedy(
 }
 
 function suggestNewData(evidence: ClusterEvidence, down: DownMember): Advice {
-  if (!hasQuorum(evidence)) {
-    return suggestRescue(evidence, down);
-  }
   const rejoin = suggestRejoin(evidence, down);
   // The member would get the downgrade again with the data of the others.
   return down.causes.some(({ id }) => id === 'downgrade-enabled')
@@ -452,24 +465,19 @@ function suggestNewData(evidence: ClusterEvidence, down: DownMember): Advice {
 const waitsForKubelet = ({ causes, isRunning, etcd }: DownMember): boolean =>
   causes.some(isOfKubelet) && (isRunning || distributionOf(etcd.installation).isManaged);
 
-function suggestFirstStart(evidence: ClusterEvidence, down: DownMember): Advice | undefined {
-  if (
-    hasQuorum(evidence) ||
-    down.causes.some(
-      (cause) => hasCauseTrait(cause.id, 'about-other-data') || includesStart(cause, down.etcd),
-    )
-  ) {
+const suggestFirstStart = (down: DownMember): Advice => ({
+  next: `start ${nameOf(down)}, which gets its data from the other members`,
+  commands: listStartCommands({ ...down.etcd, needsReload: needsReloadBeforeStart(down) }, 'down'),
+});
+
+/** Only the operator knows whether the cluster is new, so this start has a condition, and `repair` does not run it. */
+function suggestBootstrap(evidence: ClusterEvidence, down: DownMember): Advice | undefined {
+  const hasOtherData = down.causes.some(({ id }) => hasCauseTrait(id, 'about-other-data'));
+  if (down.past !== 'never-started' || hasQuorum(evidence) || hasOtherData || hasOwnStart(down)) {
     return undefined;
   }
   const etcd = { ...down.etcd, needsReload: needsReloadBeforeStart(down) };
-  if (canJoinByStart(down)) {
-    return {
-      next: `start ${nameOf(down)}, which gets its data from the other members`,
-      commands: listStartCommands(etcd, 'down'),
-    };
-  }
-  const next =
-    down.past === 'never-started' ? describeConditionalStart(evidence, { ...down, etcd }) : undefined;
+  const next = describeConditionalStart(evidence, { ...down, etcd });
   return next === undefined ? undefined : { next };
 }
 

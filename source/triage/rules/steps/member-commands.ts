@@ -31,6 +31,7 @@ import {
   hasSeveralLocal,
 } from '../../evidence/host/own-member.js';
 import { nameOwn } from '../../evidence/host/shared-host.js';
+import { isStartSafe } from '../../evidence/host/way-back.js';
 import type { StartCause } from '../../evidence/start/cause.js';
 import { isSetToJoin } from '../../evidence/start/member-list.js';
 import { findAddition, hasTriedToStart } from '../../evidence/start/member-past.js';
@@ -148,15 +149,10 @@ export function findWalMove({ details }: StartCause): TypedCommand | undefined {
  * The commands that start the member, or restart it if it runs. Empty if the start is known to fail, or could bootstrap
  * a second cluster because the data is missing or `force-new-cluster` is set.
  */
-export function listSafeStartCommands({
-  etcd,
-  data,
-  causes,
-  isRunning,
-  manifestProof,
-}: DownMember): readonly TypedCommand[] {
+export function listSafeStartCommands(down: DownMember): readonly TypedCommand[] {
+  const { etcd, causes, isRunning, manifestProof } = down;
   const wouldFail = causes.some(({ concerns }) => concerns !== 'self-repair');
-  if (wouldFail || data !== 'intact' || etcd.forceNewClusterIn !== undefined) {
+  if (wouldFail || !isStartSafe(down)) {
     return [];
   }
   // If the manifest may be outdated, `repair` is advised, because its plan shows the differences and asks for
