@@ -61,10 +61,11 @@ const orders = {
 
 /** What each stage of triage may import of triage, apart from itself. No stage imports an entrance. */
 const stages = {
-  evidence: [],
-  collect: ['evidence'],
-  result: ['evidence'],
-  rules: ['evidence', 'result'],
+  causes: ['evidence'],
+  evidence: ['causes'],
+  collect: ['causes', 'evidence'],
+  result: ['causes', 'evidence'],
+  rules: ['causes', 'evidence', 'result'],
 };
 
 /** The domains of the inspector: state and reducers at the root of each, and `effects/` and `view/`. */
@@ -133,7 +134,7 @@ module.exports = {
     forbid(
       'the catalogue of causes is plain data, which every stage may read',
       { path: '^source/triage/causes/' },
-      { path: '^source/(triage/(collect|result|rules)/|host/|etcd/client/)' },
+      { path: '^source/(host|etcd/client)/' },
     ),
     forbid(
       'rules judge evidence: they send no requests, and read nothing of this host',
