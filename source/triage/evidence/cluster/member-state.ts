@@ -1,4 +1,4 @@
-/** The status request gives each member one state. No other code decides what a missing status says about a member. */
+/** The status request gives each member one state. One table says which states show a fault. */
 
 import type { ProbeFailure, ProbeFailureReason } from '../../../host/probe-result.js';
 import type { MemberEvidence } from './evidence.js';

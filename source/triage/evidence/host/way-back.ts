@@ -1,4 +1,4 @@
-/** Decides what brings this host's member back. Triage and `recover` print the steps of that way, and `repair` runs them. */
+/** Decides what brings this host's member back. Triage, `recover` and `repair` each build their steps for that way. */
 
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { hasQuorum } from '../cluster/quorum.js';

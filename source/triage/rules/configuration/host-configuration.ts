@@ -206,8 +206,8 @@ function judgeForcedCluster(evidence: ClusterEvidence): Verdict<Code> | undefine
     return undefined;
   }
   const member = findMemberOnHost(evidence);
-  const nameFiles = (locate = (path: string) => path): string =>
-    safeText(formatList(etcd.forceNewClusterIn?.map(locate) ?? [])) || 'its configuration';
+  const nameFiles = (paths: readonly string[]): string => safeText(formatList(paths)) || 'its configuration';
+  const toEdit = etcd.forceNewClusterIn.map((path) => locateAfterStop(path, evidence));
   const isAlone = evidence.membership.known && evidence.members.every((each) => each === member);
   const isInUnit = etcd.forceNewClusterIn.some((path) => path.includes('/systemd/'));
   return {
@@ -216,10 +216,10 @@ function judgeForcedCluster(evidence: ClusterEvidence): Verdict<Code> | undefine
     subject: member === undefined ? wholeCluster : memberLabel(member),
     title: `force-new-cluster is set for ${nameOwn(evidence, 'the etcd of this host')}`,
     why: `each start with this flag removes all other members from this member’s cluster${isAlone ? ', including members that are added later' : ': they stop, or continue as a second cluster'}`,
-    evidence: `it is set in ${nameFiles()}`,
+    evidence: `it is set in ${nameFiles(etcd.forceNewClusterIn)}`,
     next:
       distributionOf(etcd.installation).forcedClusterAdvice ??
-      message`remove ${etcd.container ? setting('force-new-cluster') : 'it'} from ${nameFiles((path) => locateAfterStop(path, evidence))} before etcd starts again${isInUnit ? message`, then reload the units: ${controlUnits('daemon-reload', [])}` : ''}`,
+      message`remove ${etcd.container ? setting('force-new-cluster') : 'it'} from ${nameFiles(toEdit)} before etcd starts again${isInUnit ? message`, then reload the units: ${controlUnits('daemon-reload', [])}` : ''}`,
   };
 }
 

@@ -13,11 +13,9 @@ export function addKubectlTarget(steps: readonly Step[], evidence: KubernetesEvi
       commands: commands.map((each) => addKubeconfig(each, path)),
     }));
   }
-  const describeCluster = (node = evidence.nodes.items[0]?.name) =>
-    nameKubectlCluster(node && `with the node ${node}`);
-  return steps.map((step) =>
-    step === first ? { ...step, text: joinSteps(step.text, describeCluster()) } : step,
-  );
+  const node = first && evidence.nodes.items[0]?.name;
+  const note = nameKubectlCluster(node && `with the node ${node}`);
+  return steps.map((step) => (step === first ? { ...step, text: joinSteps(step.text, note) } : step));
 }
 
 /** Undefined if this user may not read the master's files, or the file was seen to fail. */

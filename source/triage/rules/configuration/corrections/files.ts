@@ -5,7 +5,7 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
 import { listStopCommands, markControl } from '../../../../etcd/distributions/printed-steps.js';
 import { controlUnits } from '../../../../etcd/distributions/steps/operations.js';
-import { manifestDirectory, parking } from '../../../../host/manifests/directory.js';
+import { manifestDirectory } from '../../../../host/manifests/directory.js';
 import { message, safeMessage, setting } from '../../../../messages/message.js';
 import { hostCommand, shellCommand } from '../../../../messages/typed-command.js';
 import type {
@@ -17,6 +17,7 @@ import type {
 import type { Advice } from '../../../result/finding.js';
 import { buildStep, joinAdvice } from '../../advice.js';
 import { type CauseAdvice, type CorrectionTable, correctBy } from '../../start/cause-advice.js';
+import { moveCopyAside } from '../../steps/manifest-copy.js';
 
 export const fileCorrections: CorrectionTable<FileDetails> = {
   'unread-manifest': (details) => `set ${safeText(details.setting)} to ${manifestDirectory}`,
@@ -53,9 +54,7 @@ export const fileCorrections: CorrectionTable<FileDetails> = {
 };
 
 function moveCopies({ own, copies, hasSameData }: ManifestCopies, etcd: HostEtcd | undefined): CauseAdvice {
-  const moves = copies.map((path) =>
-    hostCommand('mv', '--backup=numbered', path, `${parking.directory}/${basename(path)}.copy`),
-  );
+  const moves = copies.map(moveCopyAside);
   // The kubelet would run a copy in place of a parked manifest, so the moves are a part of the stop.
   const copyMoves = moves.map((move) => (etcd === undefined ? move : markControl(move, 'stop', etcd)));
   return {

@@ -1,7 +1,5 @@
 import { basename } from 'node:path';
 import { safeText } from '../../../../base/text/safe-text.js';
-import { moveFile } from '../../../../etcd/distributions/steps/operations.js';
-import { parking } from '../../../../host/manifests/directory.js';
 import { type HostCommand, hostCommand } from '../../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../../evidence/cluster/evidence.js';
 import { findRestartCost } from '../../../evidence/cluster/restart-cost.js';
@@ -11,6 +9,7 @@ import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
 import type { Severity } from '../../../result/severity.js';
 import { buildStep, joinAdvice } from '../../advice.js';
 import type { Verdict } from '../../rule.js';
+import { moveCopyAside } from '../../steps/manifest-copy.js';
 
 /** With these flags an API server can be ready, and still read or write the wrong data. */
 const storageFlag =
@@ -63,9 +62,7 @@ export function judgeCopies(
 export function listCopyMoves({ program, path, ignored = [] }: StaticPodEvidence): readonly HostCommand[] {
   const valid = [...ignored.filter(({ problem }) => problem === undefined).map((each) => each.path), path];
   const copies = valid.filter((each) => !hasUsualName(each, program));
-  return copies.length < valid.length
-    ? copies.map((copy) => moveFile(copy, `${parking.directory}/${basename(copy)}.copy`, '--backup=numbered'))
-    : [];
+  return copies.length < valid.length ? copies.map(moveCopyAside) : [];
 }
 
 function describeDifference({ path, problem, flags, isEqual }: IgnoredManifest): string {
